@@ -37,7 +37,7 @@
           <execution>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>io/quorlite/tls/TestAuthority*</include><include>io/quorlite/backup/TestEncryption*</include></includes>
+              <includes><include>io/quorlite/tls/TestCa*</include><include>io/quorlite/backup/TestEncryption*</include></includes>
             </configuration>
           </execution>
         </executions>

@@ -82,7 +82,7 @@ class ArchitectureTest {
                     "org.slf4j..");
 
     @ArchTest
-    static final ArchRule pureAndDeterministicPackagesReadNoClockAndDrawNoLots = noClasses()
+    static final ArchRule deterministicPackagesUseNoClockOrRandomness = noClasses()
             .that()
             .resideInAnyPackage(DETERMINISTIC)
             .should()
@@ -99,7 +99,7 @@ class ArchitectureTest {
             .haveNameMatching("java\\.util\\.(Random|UUID|concurrent\\.ThreadLocalRandom)");
 
     @ArchTest
-    static final ArchRule pureAndDeterministicPackagesIterateAlikeOnEveryReplica = noClasses()
+    static final ArchRule deterministicPackagesUseNoHashOrderedCollections = noClasses()
             .that()
             .resideInAnyPackage(DETERMINISTIC)
             .should()
@@ -109,7 +109,7 @@ class ArchitectureTest {
             .callMethodWhere(target(nameMatching("of|ofEntries|copyOf")).and(target(owner(MAP_OR_SET))));
 
     @ArchTest
-    static final ArchRule mvccKnowsNothingOfItsSurroundings = ourPackagesOf("io.quorlite.mvcc..", "io.quorlite.mvcc..");
+    static final ArchRule mvccHasNoDependencies = ourPackagesOf("io.quorlite.mvcc..", "io.quorlite.mvcc..");
 
     @ArchTest
     static final ArchRule leaseKnowsOnlyMvcc =
@@ -124,7 +124,7 @@ class ArchitectureTest {
             ourPackagesOf("io.quorlite.roles..", "io.quorlite.roles..", "io.quorlite.mvcc..");
 
     @ArchTest
-    static final ArchRule authKnowsWhatIsAskedForAndTheRecords = ourPackagesOf(
+    static final ArchRule authDependsOnlyOnLeaseMvccAndSystem = ourPackagesOf(
             "io.quorlite.auth..",
             "io.quorlite.auth..",
             "io.quorlite.lease..",
@@ -177,14 +177,14 @@ class ArchitectureTest {
             ourPackagesOf("io.quorlite.replication..", "io.quorlite.replication..", "io.quorlite.counts..");
 
     @ArchTest
-    static final ArchRule countsKnowNobody = ourPackagesOf("io.quorlite.counts..", "io.quorlite.counts..");
+    static final ArchRule countsHasNoDependencies = ourPackagesOf("io.quorlite.counts..", "io.quorlite.counts..");
 
     @ArchTest
-    static final ArchRule diskKnowsHowWritesFailAndNobodyWhoWrites = ourPackagesOf(
+    static final ArchRule diskDependsOnlyOnReplicationAndSqlite = ourPackagesOf(
             "io.quorlite.disk..", "io.quorlite.disk..", "io.quorlite.replication..", "io.quorlite.sqlite..");
 
     @ArchTest
-    static final ArchRule directoryKnowsWhatIsInItAndNoRunningMember = ourPackagesOf(
+    static final ArchRule directoryDoesNotDependOnDatastore = ourPackagesOf(
             "io.quorlite.directory..",
             "io.quorlite.directory..",
             "io.quorlite.system..",
@@ -197,7 +197,7 @@ class ArchitectureTest {
             "io.quorlite.sqlite..");
 
     @ArchTest
-    static final ArchRule backupKnowsFilesAndNoRunningMember = ourPackagesOf(
+    static final ArchRule backupDoesNotDependOnDatastore = ourPackagesOf(
             "io.quorlite.backup..",
             "io.quorlite.backup..",
             "io.quorlite.auth..",
@@ -213,16 +213,17 @@ class ArchitectureTest {
             "io.quorlite.system..");
 
     @ArchTest
-    static final ArchRule integrityKnowsNobody = ourPackagesOf("io.quorlite.integrity..", "io.quorlite.integrity..");
+    static final ArchRule integrityHasNoDependencies =
+            ourPackagesOf("io.quorlite.integrity..", "io.quorlite.integrity..");
 
     @ArchTest
-    static final ArchRule bundleKnowsNobody = ourPackagesOf("io.quorlite.bundle..", "io.quorlite.bundle..");
+    static final ArchRule bundleHasNoDependencies = ourPackagesOf("io.quorlite.bundle..", "io.quorlite.bundle..");
 
     @ArchTest
-    static final ArchRule boltKnowsNobody = ourPackagesOf("io.quorlite.bolt..", "io.quorlite.bolt..");
+    static final ArchRule boltHasNoDependencies = ourPackagesOf("io.quorlite.bolt..", "io.quorlite.bolt..");
 
     @ArchTest
-    static final ArchRule membersKnowsThePortToTheLogAndNoDisk = ourPackagesOf(
+    static final ArchRule membersDoesNotDependOnStorage = ourPackagesOf(
             "io.quorlite.members..",
             "io.quorlite.members..",
             "io.quorlite.mvcc..",
@@ -249,16 +250,16 @@ class ArchitectureTest {
             "io.quorlite.sofajraft..");
 
     @ArchTest
-    static final ArchRule tlsKnowsNobody = ourPackagesOf("io.quorlite.tls..", "io.quorlite.tls..");
+    static final ArchRule tlsHasNoDependencies = ourPackagesOf("io.quorlite.tls..", "io.quorlite.tls..");
 
     @ArchTest
-    static final ArchRule filesKnowNobody = ourPackagesOf("io.quorlite.files..", "io.quorlite.files..");
+    static final ArchRule filesHasNoDependencies = ourPackagesOf("io.quorlite.files..", "io.quorlite.files..");
 
     /**
      * Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.engine}.
      */
     @ArchTest
-    static final ArchRule theEnginesInsidesAreKnownInOnePlace = noClasses()
+    static final ArchRule onlyEngineAndLogPackagesUseRaftLibraryInternals = noClasses()
             .that()
             .resideOutsideOfPackages("io.quorlite.raft.engine..", "io.quorlite.raft.log..")
             .should()
@@ -282,7 +283,7 @@ class ArchitectureTest {
             "io.quorlite.tls..");
 
     @ArchTest
-    static final ArchRule theEnginesSideKnowsNoMember = ourPackagesOf(
+    static final ArchRule raftEngineDependsOnlyOnTransportAndReplication = ourPackagesOf(
             "io.quorlite.raft.engine..",
             "io.quorlite.raft.engine..",
             "io.quorlite.raft.transport..",
@@ -302,7 +303,7 @@ class ArchitectureTest {
      * here deliberately.
      */
     @ArchTest
-    static final ArchRule theFaceIsNoLargerThanMeant = noClasses()
+    static final ArchRule datastorePackageExposesOnlyReleasedTypes = noClasses()
             .that()
             .resideInAPackage("io.quorlite.datastore")
             .and()
@@ -323,7 +324,7 @@ class ArchitectureTest {
     static final ArchRule everyPackageIsNullMarked = classes().should(have(HAS_NULL_MARKED_PACKAGE));
 
     @ArchTest
-    static final ArchRule namesSayWhatAClassIs =
+    static final ArchRule classNamesHaveNoGenericSuffix =
             noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)(\\$.*)?");
 
     /** Returns a rule that classes in {@code from} depend on no Quorlite packages other than {@code to}. */

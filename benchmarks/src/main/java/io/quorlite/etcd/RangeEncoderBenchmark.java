@@ -3,8 +3,8 @@ package io.quorlite.etcd;
 import io.quorlite.benchmarks.micro.Samples;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.server.EncodedReply;
-import io.quorlite.server.ReplyChunks;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseChunkPool;
+import io.quorlite.server.ResponseMemoryLimiter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -24,7 +24,7 @@ public class RangeEncoderBenchmark {
     private static final int ROWS = 500;
 
     private final NodeIdentity identity = new NodeIdentity(11, 12, () -> 13);
-    private final ReplyChunks chunks = new ReplyChunks(new UnreadAnswers(Long.MAX_VALUE));
+    private final ResponseChunkPool chunks = new ResponseChunkPool(new ResponseMemoryLimiter(Long.MAX_VALUE));
     private final List<KeyValue> rows = IntStream.range(0, ROWS)
             .mapToObj(i -> new KeyValue(Samples.key(i), Samples.value(1024), 100_000 + i, 200_000 + i, 3, 0))
             .toList();

@@ -53,7 +53,7 @@ record ClientOptions(
         for (String name : new TreeSet<>(options.keySet())) {
             if (!NAMES.contains(name)) {
                 // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
-                throw wrong((options.containsKey("password")
+                throw invalidOption((options.containsKey("password")
                                 ? "unknown option, or the password contains a & that is not escaped as %26"
                                 : "unknown option \"" + name + "\"")
                         + "; valid options are " + String.join(", ", new TreeSet<>(NAMES)));
@@ -61,7 +61,7 @@ record ClientOptions(
         }
         String user = options.get("user");
         if (user == null && options.containsKey("password")) {
-            throw wrong("the password option requires the user option");
+            throw invalidOption("the password option requires the user option");
         }
         return new ClientOptions(
                 user == null || user.isEmpty() ? null : user,
@@ -80,12 +80,12 @@ record ClientOptions(
      */
     void requireSafe(HostAndPort address) throws SessionException {
         if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {
-            throw wrong("the password would be sent to " + address
+            throw invalidOption("the password would be sent to " + address
                     + " unencrypted; set cacert or tls=true to use TLS, or tls=false to allow plaintext");
         }
     }
 
-    private static SessionException wrong(String message) {
+    private static SessionException invalidOption(String message) {
         return new SessionException(Condition.UNREACHABLE, message);
     }
 
@@ -95,7 +95,7 @@ record ClientOptions(
             return otherwise;
         }
         if (!value.equals("true") && !value.equals("false")) {
-            throw wrong(name + " must be true or false, not \"" + value + "\"");
+            throw invalidOption(name + " must be true or false, not \"" + value + "\"");
         }
         return value.equals("true");
     }
@@ -105,7 +105,7 @@ record ClientOptions(
         if (!value.matches("[0-9]{1,3}")
                 || Integer.parseInt(value) < 1
                 || Integer.parseInt(value) > CONNECT_SECONDS_MAX) {
-            throw wrong(
+            throw invalidOption(
                     "connectTimeout must be between 1 and " + CONNECT_SECONDS_MAX + " seconds, not \"" + value + "\"");
         }
         return Integer.parseInt(value);
@@ -118,12 +118,12 @@ record ClientOptions(
         boolean named = authority != null || certificate != null || key != null;
         if (!isTrue(options, "tls", named)) {
             if (named) {
-                throw wrong("tls=false cannot be combined with cacert, cert or key");
+                throw invalidOption("tls=false cannot be combined with cacert, cert or key");
             }
             return null;
         }
         if ((certificate == null) != (key == null)) {
-            throw wrong("the options cert and key must be set together");
+            throw invalidOption("the options cert and key must be set together");
         }
         String reading = "cacert";
         try {
@@ -139,7 +139,7 @@ record ClientOptions(
             return context.build();
         } catch (SSLException | IllegalArgumentException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw wrong("cannot load " + reading + " (PEM format is required): " + cause.getMessage());
+            throw invalidOption("cannot load " + reading + " (PEM format is required): " + cause.getMessage());
         }
     }
 
@@ -150,7 +150,7 @@ record ClientOptions(
         }
         File file = new File(value);
         if (!file.isFile() || !file.canRead()) {
-            throw wrong(name + ": the file " + file.getAbsolutePath() + " does not exist or is not readable");
+            throw invalidOption(name + ": the file " + file.getAbsolutePath() + " does not exist or is not readable");
         }
         return file;
     }

@@ -37,13 +37,13 @@ public final class RemoteDatabase implements SessionSource {
      *
      * @param address the address as shown in error messages
      */
-    private record Member(String address, Supplier<Connection> connection) {}
+    private record Member(String address, Supplier<GrpcConnection> connection) {}
 
     private final String url;
     private final String database;
     private final List<Member> members;
     private final ClientOptions options;
-    private volatile int first; // index of the member that last accepted a session
+    private volatile int preferredMember; // index of the member that last accepted a session
 
     private RemoteDatabase(String url, String database, List<Member> members, ClientOptions options) {
         this.url = url;
@@ -64,7 +64,7 @@ public final class RemoteDatabase implements SessionSource {
             HostAndPort address = HostAndPort.parse(text);
             options.requireSafe(address);
             members.add(new Member(
-                    address.toString(), () -> Connection.open(address, options.tls(), options.connectMillis())));
+                    address.toString(), () -> GrpcConnection.open(address, options.tls(), options.connectMillis())));
         }
         return new RemoteDatabase(url, database, members, options);
     }
@@ -92,7 +92,7 @@ public final class RemoteDatabase implements SessionSource {
         return new RemoteDatabase(
                 "jdbc:quorlite://localhost/" + database,
                 database,
-                List.of(new Member(address, () -> Connection.open(socket))),
+                List.of(new Member(address, () -> GrpcConnection.open(socket))),
                 options);
     }
 
@@ -105,12 +105,12 @@ public final class RemoteDatabase implements SessionSource {
     @Override
     public Session open() throws SessionException {
         List<String> reasons = new ArrayList<>();
-        int begin = first;
+        int begin = preferredMember;
         for (int i = 0; i < members.size(); i++) {
             int next = (begin + i) % members.size();
             try {
                 Session session = open(members.get(next));
-                first = next;
+                preferredMember = next;
                 return session;
             } catch (SessionException e) {
                 if (!e.is(Condition.UNREACHABLE)) {
@@ -123,9 +123,9 @@ public final class RemoteDatabase implements SessionSource {
     }
 
     private Session open(Member member) throws SessionException {
-        Connection connection = member.connection().get();
+        GrpcConnection connection = member.connection().get();
         boolean begun = false;
-        StreamCarrier carrier;
+        GrpcSqlTransport carrier;
         try {
             Metadata headers = new Metadata();
             headers.put(HAS_LEADER, "true");
@@ -133,7 +133,7 @@ public final class RemoteDatabase implements SessionSource {
             if (token != null) {
                 headers.put(TOKEN, token);
             }
-            carrier = new StreamCarrier(member.address(), connection);
+            carrier = new GrpcSqlTransport(member.address(), connection);
             begin(member, carrier, headers);
             begun = true;
         } finally {
@@ -162,7 +162,7 @@ public final class RemoteDatabase implements SessionSource {
     /**
      * Logs in and returns the token. Returns null if no user is configured or the cluster has authentication disabled.
      */
-    private @Nullable String token(Member member, Connection connection) throws SessionException {
+    private @Nullable String token(Member member, GrpcConnection connection) throws SessionException {
         if (options.user() == null) {
             return null;
         }
@@ -176,17 +176,17 @@ public final class RemoteDatabase implements SessionSource {
             if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) { // authentication is disabled
                 return null;
             }
-            throw Refusals.ofLogin(member.address(), options.user(), e.getStatus());
+            throw ConnectErrors.ofLogin(member.address(), options.user(), e.getStatus());
         }
     }
 
-    private void begin(Member member, StreamCarrier carrier, Metadata headers) throws SessionException {
+    private void begin(Member member, GrpcSqlTransport carrier, Metadata headers) throws SessionException {
         boolean begun = false;
         try {
             carrier.begin(headers).get(options.connectMillis(), TimeUnit.MILLISECONDS);
             begun = true;
         } catch (ExecutionException e) {
-            throw Refusals.of(
+            throw ConnectErrors.of(
                     member.address(),
                     e.getCause() instanceof StatusException known ? known.getStatus() : Status.fromThrowable(e));
         } catch (TimeoutException e) {

@@ -38,13 +38,13 @@ class ConnectFailoverTest {
     }
 
     private static Server stoppingAtFirstRequest(String reason) throws IOException {
-        ServerServiceDefinition service = ServerServiceDefinition.builder(Frame.SERVICE)
-                .addMethod(Frame.CONVERSE, (call, headers) -> {
+        ServerServiceDefinition service = ServerServiceDefinition.builder(SessionFrame.SERVICE)
+                .addMethod(SessionFrame.CONVERSE, (call, headers) -> {
                     call.sendHeaders(new Metadata());
                     call.request(1);
-                    return new ServerCall.Listener<Frame>() {
+                    return new ServerCall.Listener<SessionFrame>() {
                         @Override
-                        public void onMessage(Frame request) {
+                        public void onMessage(SessionFrame request) {
                             call.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
                         }
                     };

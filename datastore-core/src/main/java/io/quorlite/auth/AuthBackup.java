@@ -26,7 +26,7 @@ public final class AuthBackup {
     public static List<SystemRecord> missingState(List<SystemRecord> records) {
         return state(records) != null
                 ? List.of()
-                : List.of(new SystemRecord(AuthRecords.STATE, AuthRecords.encode(AuthSwitch.OFF), 1));
+                : List.of(new SystemRecord(AuthRecords.STATE, AuthRecords.encode(AuthSetting.OFF), 1));
     }
 
     /**
@@ -55,10 +55,10 @@ public final class AuthBackup {
     }
 
     private static SystemRecord after(@Nullable SystemRecord former, SystemRecord then) {
-        AuthSwitch was = former == null ? AuthSwitch.OFF : AuthRecords.decodeSwitch(former.value());
-        AuthSwitch is = AuthRecords.decodeSwitch(then.value());
+        AuthSetting was = former == null ? AuthSetting.OFF : AuthRecords.decodeSetting(former.value());
+        AuthSetting is = AuthRecords.decodeSetting(then.value());
         long revision = Math.max(was.revision(), is.revision()) + 1;
-        AuthSwitch next = new AuthSwitch(is.enabled(), revision, is.enabled() ? revision : 0, is.rootRevoked());
+        AuthSetting next = new AuthSetting(is.enabled(), revision, is.enabled() ? revision : 0, is.rootRevoked());
         long version = Math.max(former == null ? 0 : former.version(), then.version()) + 1;
         return new SystemRecord(then.name(), AuthRecords.encode(next), version);
     }

@@ -34,7 +34,7 @@ public interface AuthChange {
     /** Returns a change that enables authentication. It requires a user root that has the role root. */
     static AuthChange enable() {
         return now -> {
-            AuthSwitch state = now.state();
+            AuthSetting state = now.state();
             if (state.enabled()) {
                 return Optional.empty();
             }
@@ -47,16 +47,17 @@ public interface AuthChange {
                         Kind.ROOT_ROLE_NOT_GRANTED,
                         "cannot enable authentication: the user root does not have the role root");
             }
-            return write(now, new AuthSwitch(true, state.revision(), state.revision(), state.rootRevoked()), List.of());
+            return write(
+                    now, new AuthSetting(true, state.revision(), state.revision(), state.rootRevoked()), List.of());
         };
     }
 
     /** Returns a change that disables authentication, so that every call is allowed. Users and roles are kept. */
     static AuthChange disable() {
         return now -> {
-            AuthSwitch next = now.state().next();
+            AuthSetting next = now.state().next();
             return now.isEnabled()
-                    ? write(now, new AuthSwitch(false, next.revision(), 0, next.rootRevoked()), List.of())
+                    ? write(now, new AuthSetting(false, next.revision(), 0, next.rootRevoked()), List.of())
                     : Optional.empty();
         };
     }
@@ -74,14 +75,14 @@ public interface AuthChange {
             if (now.hasUser(name)) {
                 throw new AuthException(Kind.USER_EXISTS, "the user " + Bytes.utf8(name) + " already exists");
             }
-            requireRoom(now);
+            requireCapacity(now);
             return write(now, new User(name, now.revision() + 1, password, List.of()));
         };
     }
 
     static AuthChange deleteUser(String name) {
         return now -> {
-            requireRootToStay(now, name.equals(AuthState.ROOT));
+            rejectRootRemoval(now, name.equals(AuthState.ROOT));
             now.requireUser(name);
             return write(now, now.state().next(), List.of(delete(AuthRecords.USER, name)));
         };
@@ -111,7 +112,7 @@ public interface AuthChange {
 
     static AuthChange revokeRole(String name, String role) {
         return now -> {
-            requireRootToStay(now, name.equals(AuthState.ROOT) && role.equals(AuthState.ROOT));
+            rejectRootRemoval(now, name.equals(AuthState.ROOT) && role.equals(AuthState.ROOT));
             User user = now.requireUser(name);
             if (!now.has(user, role)) {
                 throw new AuthException(
@@ -129,8 +130,8 @@ public interface AuthChange {
             if (now.hasRole(name)) {
                 throw new AuthException(Kind.ROLE_EXISTS, "the role " + Bytes.utf8(name) + " already exists");
             }
-            requireRoom(now);
-            return write(now, new Role(name, now.revision() + 1, List.of()));
+            requireCapacity(now);
+            return write(now, new AuthRole(name, now.revision() + 1, List.of()));
         };
     }
 
@@ -141,12 +142,12 @@ public interface AuthChange {
     static AuthChange deleteRole(String name) {
         return now -> {
             boolean root = name.equals(AuthState.ROOT);
-            requireRootToStay(now, root);
+            rejectRootRemoval(now, root);
             now.requireRole(name);
-            AuthSwitch next = now.state().next();
+            AuthSetting next = now.state().next();
             return write(
                     now,
-                    root ? new AuthSwitch(next.enabled(), next.revision(), next.since(), next.revision()) : next,
+                    root ? new AuthSetting(next.enabled(), next.revision(), next.since(), next.revision()) : next,
                     List.of(delete(AuthRecords.ROLE, name)));
         };
     }
@@ -172,8 +173,8 @@ public interface AuthChange {
 
     static AuthChange revokePermission(String role, Bytes key, Bytes rangeEnd) {
         return now -> {
-            Role before = now.requireRole(role);
-            Role after = before.without(key, rangeEnd);
+            AuthRole before = now.requireRole(role);
+            AuthRole after = before.without(key, rangeEnd);
             if (after.permissions().size() == before.permissions().size()) {
                 throw new AuthException(
                         Kind.PERMISSION_NOT_GRANTED,
@@ -183,7 +184,7 @@ public interface AuthChange {
         };
     }
 
-    private static void requireRootToStay(AuthState now, boolean goes) {
+    private static void rejectRootRemoval(AuthState now, boolean goes) {
         if (now.isEnabled() && goes) {
             throw new AuthException(
                     Kind.INVALID_AUTH_CHANGE,
@@ -191,7 +192,7 @@ public interface AuthChange {
         }
     }
 
-    private static void requireRoom(AuthState now) {
+    private static void requireCapacity(AuthState now) {
         if (now.size() >= NAMES_MAX) {
             throw new AuthException(
                     Kind.REQUEST_TOO_LARGE,
@@ -203,11 +204,11 @@ public interface AuthChange {
         return write(now, now.state().next(), List.of(put(AuthRecords.USER, user.name(), AuthRecords.encode(user))));
     }
 
-    private static Optional<SystemTxn> write(AuthState now, Role role) {
+    private static Optional<SystemTxn> write(AuthState now, AuthRole role) {
         return write(now, now.state().next(), List.of(put(AuthRecords.ROLE, role.name(), AuthRecords.encode(role))));
     }
 
-    private static Optional<SystemTxn> write(AuthState now, AuthSwitch next, List<SystemTxn.Change> changes) {
+    private static Optional<SystemTxn> write(AuthState now, AuthSetting next, List<SystemTxn.Change> changes) {
         List<SystemTxn.Change> all = new ArrayList<>(changes);
         all.add(new SystemTxn.Change(AuthRecords.STATE, AuthRecords.encode(next)));
         return Optional.of(new SystemTxn(List.of(new SystemTxn.Condition(AuthRecords.STATE, now.version())), all));
@@ -220,10 +221,10 @@ public interface AuthChange {
                     "the record of the user or role " + Bytes.utf8(name) + " would be " + value.length()
                             + " bytes; the limit is " + SystemTxn.VALUE_BYTES_MAX);
         }
-        return new SystemTxn.Change(Names.record(prefix, name), value);
+        return new SystemTxn.Change(NameEscaping.record(prefix, name), value);
     }
 
     private static SystemTxn.Change delete(String prefix, String name) {
-        return new SystemTxn.Change(Names.record(prefix, name), null);
+        return new SystemTxn.Change(NameEscaping.record(prefix, name), null);
     }
 }

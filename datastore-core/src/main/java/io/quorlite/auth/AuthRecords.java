@@ -37,12 +37,12 @@ final class AuthRecords {
 
     private AuthRecords() {}
 
-    static Bytes encode(AuthSwitch state) {
+    static Bytes encode(AuthSetting state) {
         return Bytes.utf8("enabled " + state.enabled() + "\nrevision " + state.revision() + "\nsince " + state.since()
                 + "\nroot " + state.rootRevoked() + "\n");
     }
 
-    static AuthSwitch decodeSwitch(Bytes value) {
+    static AuthSetting decodeSetting(Bytes value) {
         boolean enabled = false;
         long revision = 0;
         long since = 0;
@@ -56,7 +56,7 @@ final class AuthRecords {
                 default -> {}
             }
         }
-        return new AuthSwitch(enabled, revision, since, root);
+        return new AuthSetting(enabled, revision, since, root);
     }
 
     static Bytes encode(User user) {
@@ -66,7 +66,7 @@ final class AuthRecords {
         }
         for (Grant grant : user.grants()) {
             text.append("role ").append(grant.since()).append(' ');
-            text.append(Names.encode(grant.role())).append('\n');
+            text.append(NameEscaping.encode(grant.role())).append('\n');
         }
         return Bytes.utf8(text.toString());
     }
@@ -79,14 +79,14 @@ final class AuthRecords {
             switch (line[0]) {
                 case "changed" -> changed = Long.parseLong(line[1]);
                 case "password" -> password = line[1];
-                case "role" -> grants.add(new Grant(Names.decode(line[2]), Long.parseLong(line[1])));
+                case "role" -> grants.add(new Grant(NameEscaping.decode(line[2]), Long.parseLong(line[1])));
                 default -> {}
             }
         }
         return new User(name, changed, password, grants);
     }
 
-    static Bytes encode(Role role) {
+    static Bytes encode(AuthRole role) {
         StringBuilder text = new StringBuilder("created " + role.created() + "\n");
         for (Permission permission : role.permissions()) {
             text.append(permission.access().name().toLowerCase(Locale.ROOT)).append(' ');
@@ -96,7 +96,7 @@ final class AuthRecords {
         return Bytes.utf8(text.toString());
     }
 
-    static Role decodeRole(String name, Bytes value) {
+    static AuthRole decodeRole(String name, Bytes value) {
         long created = 0;
         List<Permission> permissions = new ArrayList<>();
         for (String[] line : lines(value)) {
@@ -108,7 +108,7 @@ final class AuthRecords {
                 default -> {}
             }
         }
-        return new Role(name, created, permissions);
+        return new AuthRole(name, created, permissions);
     }
 
     private static List<String[]> lines(Bytes value) {

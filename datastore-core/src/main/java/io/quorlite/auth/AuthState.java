@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class AuthState {
     /** The initial state: no users, no roles, authentication disabled. */
     public static final AuthState NONE =
-            new AuthState(0, AuthSwitch.OFF, Collections.emptySortedMap(), Collections.emptySortedMap());
+            new AuthState(0, AuthSetting.OFF, Collections.emptySortedMap(), Collections.emptySortedMap());
 
     static final String ROOT = "root";
 
     private final long version;
-    private final AuthSwitch state;
+    private final AuthSetting state;
     private final SortedMap<String, User> users;
-    private final SortedMap<String, Role> roles;
+    private final SortedMap<String, AuthRole> roles;
 
     /**
      * A cache of effective permissions by user name. Concurrent additions may lose an entry, which is then computed
@@ -33,7 +33,8 @@ public final class AuthState {
      */
     private volatile SortedMap<String, Rights> merged = Collections.emptySortedMap();
 
-    private AuthState(long version, AuthSwitch state, SortedMap<String, User> users, SortedMap<String, Role> roles) {
+    private AuthState(
+            long version, AuthSetting state, SortedMap<String, User> users, SortedMap<String, AuthRole> roles) {
         this.version = version;
         this.state = state;
         this.users = users;
@@ -44,18 +45,18 @@ public final class AuthState {
     public static AuthState of(Collection<SystemRecord> records) {
         AuthState read = NONE;
         SortedMap<String, User> users = new TreeMap<>();
-        SortedMap<String, Role> roles = new TreeMap<>();
+        SortedMap<String, AuthRole> roles = new TreeMap<>();
         for (SystemRecord record : records) {
             String name = record.name();
             if (name.startsWith(AuthRecords.USER)) {
                 User user = user(name, record.value());
                 users.put(user.name(), user);
             } else if (name.startsWith(AuthRecords.ROLE)) {
-                Role role = role(name, record.value());
+                AuthRole role = role(name, record.value());
                 roles.put(role.name(), role);
             } else if (name.equals(AuthRecords.STATE)) {
                 read = new AuthState(
-                        record.version(), AuthRecords.decodeSwitch(record.value()), read.users, read.roles);
+                        record.version(), AuthRecords.decodeSetting(record.value()), read.users, read.roles);
             }
         }
         return new AuthState(read.version, read.state, users, roles);
@@ -74,11 +75,11 @@ public final class AuthState {
             return new AuthState(version, state, changed(users, user.name(), user), roles);
         }
         if (name.startsWith(AuthRecords.ROLE)) {
-            Role role = role(name, written.value());
+            AuthRole role = role(name, written.value());
             return new AuthState(version, state, users, changed(roles, role.name(), role));
         }
         return name.equals(AuthRecords.STATE)
-                ? new AuthState(written.version(), AuthRecords.decodeSwitch(written.value()), users, roles)
+                ? new AuthState(written.version(), AuthRecords.decodeSetting(written.value()), users, roles)
                 : this;
     }
 
@@ -90,19 +91,19 @@ public final class AuthState {
         if (name.startsWith(AuthRecords.ROLE)) {
             return new AuthState(version, state, users, changed(roles, nameIn(name, AuthRecords.ROLE), null));
         }
-        return name.equals(AuthRecords.STATE) ? new AuthState(0, AuthSwitch.OFF, users, roles) : this;
+        return name.equals(AuthRecords.STATE) ? new AuthState(0, AuthSetting.OFF, users, roles) : this;
     }
 
     private static User user(String record, Bytes value) {
         return AuthRecords.decodeUser(nameIn(record, AuthRecords.USER), value);
     }
 
-    private static Role role(String record, Bytes value) {
+    private static AuthRole role(String record, Bytes value) {
         return AuthRecords.decodeRole(nameIn(record, AuthRecords.ROLE), value);
     }
 
     private static String nameIn(String record, String prefix) {
-        return Names.decode(record.substring(prefix.length()));
+        return NameEscaping.decode(record.substring(prefix.length()));
     }
 
     private static <T> SortedMap<String, T> changed(SortedMap<String, T> map, String name, @Nullable T value) {
@@ -156,9 +157,9 @@ public final class AuthState {
         if (known != null) {
             return known;
         }
-        List<Role> given = new ArrayList<>();
+        List<AuthRole> given = new ArrayList<>();
         for (String name : rolesOf(user)) {
-            Role role = roles.get(name);
+            AuthRole role = roles.get(name);
             if (role != null) {
                 given.add(role);
             }
@@ -204,7 +205,7 @@ public final class AuthState {
         if (grant.role().equals(ROOT)) {
             return grant.since() > state.rootRevoked();
         }
-        Role role = roles.get(grant.role());
+        AuthRole role = roles.get(grant.role());
         return role != null && grant.since() > role.created();
     }
 
@@ -223,7 +224,7 @@ public final class AuthState {
      * @throws AuthException if there is no such role
      */
     public List<Permission> permissionsOf(String role) {
-        Role known = requireRole(role);
+        AuthRole known = requireRole(role);
         return role.equals(ROOT) ? List.of(Permission.ALL) : known.permissions();
     }
 
@@ -258,7 +259,7 @@ public final class AuthState {
 
     // Accessors for AuthChange.
 
-    AuthSwitch state() {
+    AuthSetting state() {
         return state;
     }
 
@@ -286,8 +287,8 @@ public final class AuthState {
         return user;
     }
 
-    Role requireRole(String name) {
-        Role role = roles.get(name);
+    AuthRole requireRole(String name) {
+        AuthRole role = roles.get(name);
         if (role == null) {
             throw new AuthException(AuthException.Kind.ROLE_NOT_FOUND, "there is no role " + Bytes.utf8(name));
         }

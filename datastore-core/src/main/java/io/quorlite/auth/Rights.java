@@ -27,24 +27,24 @@ public final class Rights {
     /** No permissions, because the user does not exist. A client certificate can name such a user. */
     static final Rights UNKNOWN = new Rights(null, false, false, NO_KEYS, NO_KEYS);
 
-    private final @Nullable Kind obstacle; // if set, every check fails with this error
+    private final @Nullable Kind rejection; // if set, every check fails with this error
     private final boolean known;
     private final boolean root;
     private final RangeSet readable;
     private final RangeSet writable;
 
-    private Rights(@Nullable Kind obstacle, boolean known, boolean root, RangeSet readable, RangeSet writable) {
-        this.obstacle = obstacle;
+    private Rights(@Nullable Kind rejection, boolean known, boolean root, RangeSet readable, RangeSet writable) {
+        this.rejection = rejection;
         this.known = known;
         this.root = root;
         this.readable = readable;
         this.writable = writable;
     }
 
-    static Rights of(boolean root, Iterable<Role> roles) {
+    static Rights of(boolean root, Iterable<AuthRole> roles) {
         List<KeyRange> readable = new ArrayList<>();
         List<KeyRange> writable = new ArrayList<>();
-        for (Role role : roles) {
+        for (AuthRole role : roles) {
             for (Permission permission : role.permissions()) {
                 if (permission.reads()) {
                     readable.add(permission.keys());
@@ -63,8 +63,8 @@ public final class Rights {
 
     /** Checks that the caller is authenticated and that the login is still valid. */
     public void requireUser() {
-        if (obstacle != null) {
-            throw new AuthException(obstacle, "the caller is not authenticated, or its login is no longer valid");
+        if (rejection != null) {
+            throw new AuthException(rejection, "the caller is not authenticated, or its login is no longer valid");
         }
     }
 

@@ -1,17 +1,17 @@
 package io.quorlite.backup;
 
-import io.quorlite.bundle.DamagedBundleException;
+import io.quorlite.bundle.CorruptBundleException;
 import io.quorlite.directory.DataDirectory;
 import io.quorlite.directory.MemberSettings;
 import io.quorlite.directory.StoppedDirectory;
 import io.quorlite.files.DurableFile;
-import io.quorlite.history.DatabasesBehind;
+import io.quorlite.history.AppendedDatabases;
 import io.quorlite.history.IndexSize;
 import io.quorlite.history.StoreFile;
 import io.quorlite.history.StorePosition;
 import io.quorlite.sqlite.DatabaseCopies;
-import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.StorageException;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,7 +35,7 @@ public final class BackupFile {
     public static final long REVISIONS_SKIPPED = 1_000_000_000;
 
     private static final Logger log = LoggerFactory.getLogger(BackupFile.class);
-    private static final String UNFINISHED = ".part";
+    private static final String TEMPORARY_SUFFIX = ".part";
 
     private BackupFile() {}
 
@@ -55,29 +55,29 @@ public final class BackupFile {
      * @return the metadata, with the list of SQL databases
      * @throws FileAlreadyExistsException if {@code file} exists
      */
-    public static Backup write(Path copy, Path file, Backup backup, Pace pace) throws IOException {
+    public static Backup write(Path copy, Path file, Backup backup, Throttle pace) throws IOException {
         requireNew(file);
-        return write(DatabaseFilesOfCopy.of(copy, pace), copy, file, backup, pace);
+        return write(SnapshotSqlFiles.of(copy, pace), copy, file, backup, pace);
     }
 
     /**
      * Writes a backup from the key-value snapshot {@code copy} and the SQL database files in {@code directory}. Can be
      * retried after an interruption.
      */
-    public static Backup write(Path copy, Path directory, Path file, Backup backup, Pace pace) throws IOException {
+    public static Backup write(Path copy, Path directory, Path file, Backup backup, Throttle pace) throws IOException {
         requireNew(file);
-        return write(DatabaseFilesOfCopy.in(directory, copy), copy, file, backup, pace);
+        return write(SnapshotSqlFiles.in(directory, copy), copy, file, backup, pace);
     }
 
-    private static Backup write(DatabaseFilesOfCopy taken, Path copy, Path file, Backup backup, Pace pace)
+    private static Backup write(SnapshotSqlFiles taken, Path copy, Path file, Backup backup, Throttle pace)
             throws IOException {
-        Path unfinished = unfinished(DataDirectory.located(file));
-        try (DatabaseFilesOfCopy databases = taken) {
+        Path unfinished = temporaryPath(DataDirectory.checkedAbsolutePath(file));
+        try (SnapshotSqlFiles databases = taken) {
             createPrivate(unfinished);
             Backup whole = backup.with(databases.names(), databases.leftOut());
-            StoreFile.detach(copy, unfinished, whole.describe(), databases.detach(), pace);
-            databases.putBehind(unfinished, pace);
-            Seal.put(unfinished, pace);
+            StoreFile.toBackup(copy, unfinished, whole.describe(), databases.detach(), pace);
+            databases.appendTo(unfinished, pace);
+            ChecksumTrailer.append(unfinished, pace);
             DurableFile.rename(unfinished, file);
             return whole;
         } finally {
@@ -92,8 +92,8 @@ public final class BackupFile {
     }
 
     /** Returns the temporary path that a backup has while it is being written. */
-    public static Path unfinished(Path file) {
-        return file.resolveSibling(file.getFileName() + UNFINISHED);
+    public static Path temporaryPath(Path file) {
+        return file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
     }
 
     /** Creates an empty file with owner-only permissions, replacing any file left by an interrupted attempt. */
@@ -103,8 +103,8 @@ public final class BackupFile {
     }
 
     /** Returns whether the file starts like a backup, encrypted or not. */
-    public static boolean isLikely(Path file) throws IOException {
-        return isDatabase(file) || EncryptedBackup.isOne(file);
+    public static boolean looksLikeBackup(Path file) throws IOException {
+        return isDatabase(file) || EncryptedBackup.isEncryptedBackup(file);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class BackupFile {
      */
     public static boolean isDatabase(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return StoreFile.isOne(in.readNBytes(StoreFile.HEAD_LENGTH));
+            return StoreFile.isStoreFile(in.readNBytes(StoreFile.HEAD_LENGTH));
         }
     }
 
@@ -123,11 +123,11 @@ public final class BackupFile {
      * @throws DamagedBackupException if the file is not a backup, or is truncated
      */
     public static Backup read(Path file) throws IOException {
-        if (EncryptedBackup.isOne(file)) {
+        if (EncryptedBackup.isEncryptedBackup(file)) {
             return EncryptedBackup.read(file);
         }
-        Seal.requirePresent(file);
-        return described(file);
+        ChecksumTrailer.requirePresent(file);
+        return readMetadata(file);
     }
 
     /**
@@ -136,21 +136,22 @@ public final class BackupFile {
      * @throws DamagedBackupException if the backup is corrupt
      */
     public static Verified verify(Path file) throws IOException {
-        return verify(file, Pace.full());
+        return verify(file, Throttle.none());
     }
 
     /** Verifies the checksum and every record of a backup, throttled by {@code pace}. */
-    public static Verified verify(Path file, Pace pace) throws IOException {
-        String hash = Seal.check(file, pace);
-        Backup backup = described(file);
+    public static Verified verify(Path file, Throttle pace) throws IOException {
+        String hash = ChecksumTrailer.check(file, pace);
+        Backup backup = readMetadata(file);
         try {
             StorePosition position = StoreFile.verify(file, pace).position();
             if (position.revision() != backup.revision()) {
                 throw new DamagedBackupException("the backup's metadata states revision " + backup.revision()
                         + ", but its data is at revision " + position.revision());
             }
-            DatabasesBehind.in(file, Files.size(file) - Seal.LENGTH).verify(file, pace::step);
-        } catch (DamagedBundleException e) {
+            AppendedDatabases.in(file, Files.size(file) - ChecksumTrailer.LENGTH)
+                    .verify(file, pace::step);
+        } catch (CorruptBundleException e) {
             throw new DamagedBackupException("the backup's SQL databases are corrupt: " + e.getMessage());
         } catch (StorageException e) {
             throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
@@ -165,13 +166,13 @@ public final class BackupFile {
      * @throws DamagedBackupException if the file is neither, or is truncated
      */
     public static BackupFacts facts(Path file) throws IOException {
-        if (EtcdSnapshot.isOne(file)) {
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
             return EtcdSnapshot.facts(file);
         }
         Backup backup = read(file);
-        long bytes = Files.size(file) - Seal.LENGTH;
+        long bytes = Files.size(file) - ChecksumTrailer.LENGTH;
         try {
-            Path located = DataDirectory.located(file);
+            Path located = DataDirectory.checkedAbsolutePath(file);
             return new BackupFacts(
                     backup.clusterId(),
                     backup.revision(),
@@ -215,11 +216,11 @@ public final class BackupFile {
         try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
             copy(file, database);
             verified[0] = verify(database); // verify the copy, because that is the file the member will use
-            Seal.remove(database);
+            ChecksumTrailer.remove(database);
             Backup backup = verified[0].backup();
             long revision =
                     new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), seen);
-            StoreFile.attach(database, revision - backup.revision());
+            StoreFile.toNewClusterDatabase(database, revision - backup.revision());
         })) {
             log.info(
                     "member {} was restored from the backup {} into the data directory {}",
@@ -247,8 +248,8 @@ public final class BackupFile {
      * backup may be read-only.
      */
     private static void copy(Path file, Path database) throws IOException {
-        DatabaseCopies.requireRoom(Files.size(file), database.resolveSibling(""));
-        if (EtcdSnapshot.isOne(file)) {
+        DatabaseCopies.requireSpace(Files.size(file), database.resolveSibling(""));
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
             var unused = EtcdSnapshot.toBackup(file, database);
             return;
         }
@@ -258,9 +259,9 @@ public final class BackupFile {
         }
     }
 
-    private static Backup described(Path file) throws IOException {
+    private static Backup readMetadata(Path file) throws IOException {
         try {
-            return Backup.of(StoreFile.about(DataDirectory.located(file)));
+            return Backup.of(StoreFile.backupMetadata(DataDirectory.checkedAbsolutePath(file)));
         } catch (StorageException e) {
             throw new DamagedBackupException("the file cannot be read as a database: " + e.getMessage());
         }

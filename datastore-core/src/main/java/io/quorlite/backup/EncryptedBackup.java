@@ -3,7 +3,7 @@ package io.quorlite.backup;
 import io.quorlite.directory.DataDirectory;
 import io.quorlite.files.DurableFile;
 import io.quorlite.sqlite.DatabaseCopies;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,19 +17,19 @@ import java.util.Objects;
 
 /**
  * Encrypts and decrypts backups with a passphrase. An encrypted backup starts with a plain-text header
- * ({@link EncryptedHead}), followed by the backup in chunks. Each chunk is encrypted separately and authenticated
+ * ({@link EncryptionHeader}), followed by the backup in chunks. Each chunk is encrypted separately and authenticated
  * together with its position, a last-chunk flag and the header. Stateless.
  */
 public final class EncryptedBackup {
     /** The plaintext size of a chunk. A whole chunk is held in memory. */
-    private static final int PIECE_BYTES = 1 << 16;
+    private static final int CHUNK_BYTES = 1 << 16;
 
     private EncryptedBackup() {}
 
     /** Returns whether the file starts with the first line of an encrypted backup. */
-    public static boolean isOne(Path file) throws IOException {
+    public static boolean isEncryptedBackup(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return EncryptedHead.isNext(in);
+            return EncryptionHeader.startsWithHeader(in);
         }
     }
 
@@ -40,28 +40,29 @@ public final class EncryptedBackup {
      * @param backup not modified
      * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
-    public static void encrypt(Path backup, Path file, Passphrase passphrase, Pace pace) throws IOException {
-        encrypt(backup, file, passphrase, pace, EncryptedHead.ITERATIONS);
+    public static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle pace) throws IOException {
+        encrypt(backup, file, passphrase, pace, EncryptionHeader.ITERATIONS);
     }
 
-    static void encrypt(Path backup, Path file, Passphrase passphrase, Pace pace, int iterations) throws IOException {
+    static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle pace, int iterations)
+            throws IOException {
         BackupFile.requireNew(file);
-        requireRoom(backup, file);
-        String salt = EncryptedHead.newSalt();
-        EncryptedHead.Secret secret = EncryptedHead.secret(passphrase.text(), salt, iterations);
-        EncryptedHead head =
-                new EncryptedHead(BackupFile.read(backup), Files.size(backup), iterations, salt, secret.check());
-        PieceCipher cipher = head.cipher(secret);
-        Path unfinished = BackupFile.unfinished(DataDirectory.located(file));
+        requireFreeSpace(backup, file);
+        String salt = EncryptionHeader.newSalt();
+        EncryptionHeader.Secret secret = EncryptionHeader.secret(passphrase.text(), salt, iterations);
+        EncryptionHeader head =
+                new EncryptionHeader(BackupFile.read(backup), Files.size(backup), iterations, salt, secret.check());
+        ChunkCipher cipher = head.cipher(secret);
+        Path unfinished = BackupFile.temporaryPath(DataDirectory.checkedAbsolutePath(file));
         try {
             BackupFile.createPrivate(unfinished);
             try (InputStream in = Files.newInputStream(backup);
                     FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 OutputStream out = Channels.newOutputStream(channel);
                 out.write(head.bytes());
-                byte[] piece = in.readNBytes(PIECE_BYTES);
+                byte[] piece = in.readNBytes(CHUNK_BYTES);
                 while (piece.length > 0) {
-                    byte[] next = in.readNBytes(PIECE_BYTES);
+                    byte[] next = in.readNBytes(CHUNK_BYTES);
                     out.write(cipher.encrypt(piece, next.length == 0));
                     piece = next;
                     pace.step();
@@ -84,9 +85,9 @@ public final class EncryptedBackup {
      */
     static Backup read(Path file) throws IOException {
         try (InputStream in = open(file)) {
-            EncryptedHead head = EncryptedHead.read(in);
-            long pieces = (head.length() + PIECE_BYTES - 1) / PIECE_BYTES;
-            long whole = head.bytes().length + head.length() + pieces * PieceCipher.TAG_BYTES;
+            EncryptionHeader head = EncryptionHeader.read(in);
+            long pieces = (head.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
+            long whole = head.bytes().length + head.length() + pieces * ChunkCipher.TAG_BYTES;
             if (Files.size(file) != whole) {
                 throw new DamagedBackupException("the file is truncated or has extra data: it has " + Files.size(file)
                         + " bytes, expected " + whole);
@@ -105,12 +106,12 @@ public final class EncryptedBackup {
      */
     public static void decrypt(Path file, Path backup, Passphrase passphrase) throws IOException {
         BackupFile.requireNew(backup);
-        requireRoom(file, backup);
+        requireFreeSpace(file, backup);
         boolean whole = false;
         try {
             BackupFile.createPrivate(backup);
             try (OutputStream out = Files.newOutputStream(backup)) {
-                decrypt(file, out, head -> head.secret(passphrase), Pace.full());
+                decrypt(file, out, head -> head.secret(passphrase), Throttle.none());
             }
             whole = true;
         } finally {
@@ -126,19 +127,19 @@ public final class EncryptedBackup {
      * @throws WrongPassphraseException if the file was encrypted with another passphrase
      * @throws DamagedBackupException if the file is corrupt or truncated
      */
-    public static void check(Path file, Passphrase passphrase, Pace pace) throws IOException {
+    public static void check(Path file, Passphrase passphrase, Throttle pace) throws IOException {
         decrypt(file, OutputStream.nullOutputStream(), head -> head.secret(passphrase), pace);
     }
 
     private interface Secrets {
-        EncryptedHead.Secret of(EncryptedHead head) throws WrongPassphraseException;
+        EncryptionHeader.Secret of(EncryptionHeader head) throws WrongPassphraseException;
     }
 
-    private static void decrypt(Path file, OutputStream out, Secrets secrets, Pace pace) throws IOException {
+    private static void decrypt(Path file, OutputStream out, Secrets secrets, Throttle pace) throws IOException {
         try (InputStream in = open(file)) {
-            EncryptedHead head = EncryptedHead.read(in);
-            PieceCipher cipher = head.cipher(secrets.of(head));
-            int length = PIECE_BYTES + PieceCipher.TAG_BYTES;
+            EncryptionHeader head = EncryptionHeader.read(in);
+            ChunkCipher cipher = head.cipher(secrets.of(head));
+            int length = CHUNK_BYTES + ChunkCipher.TAG_BYTES;
             byte[] piece = in.readNBytes(length);
             do {
                 byte[] next = in.readNBytes(length);
@@ -149,8 +150,8 @@ public final class EncryptedBackup {
         }
     }
 
-    private static void requireRoom(Path source, Path target) throws IOException {
-        DatabaseCopies.requireRoom(
+    private static void requireFreeSpace(Path source, Path target) throws IOException {
+        DatabaseCopies.requireSpace(
                 Files.size(source),
                 Objects.requireNonNull(target.toAbsolutePath().getParent()));
     }

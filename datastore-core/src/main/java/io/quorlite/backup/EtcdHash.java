@@ -1,6 +1,6 @@
 package io.quorlite.backup;
 
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,10 +19,10 @@ final class EtcdHash {
     private EtcdHash() {}
 
     /** Appends the hash to a database file and syncs the file. */
-    static void put(Path file, Pace pace) throws IOException {
+    static void append(Path file, Throttle pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
-            ByteBuffer hash = ByteBuffer.wrap(Seal.hash(channel, length, pace));
+            ByteBuffer hash = ByteBuffer.wrap(ChecksumTrailer.hash(channel, length, pace));
             channel.position(length);
             while (hash.hasRemaining()) {
                 channel.write(hash);
@@ -46,7 +46,7 @@ final class EtcdHash {
                                 + " data directory and may lack the newest writes; create a complete snapshot with 'etcdctl"
                                 + " snapshot save'");
             }
-            byte[] found = Seal.hash(channel, length, Pace.full());
+            byte[] found = ChecksumTrailer.hash(channel, length, Throttle.none());
             ByteBuffer said = ByteBuffer.allocate(LENGTH);
             while (said.hasRemaining() && channel.read(said, length + said.position()) >= 0) {}
             HexFormat hex = HexFormat.of();

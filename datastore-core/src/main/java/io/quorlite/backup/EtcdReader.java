@@ -1,7 +1,7 @@
 package io.quorlite.backup;
 
 import io.quorlite.bolt.BoltFile;
-import io.quorlite.bolt.DamagedBoltException;
+import io.quorlite.bolt.CorruptBoltException;
 import io.quorlite.history.StoreFileReader;
 import io.quorlite.lease.Lease;
 import io.quorlite.mvcc.KeyValue;
@@ -47,7 +47,7 @@ public final class EtcdReader implements Closeable {
         BoltFile file;
         try {
             file = BoltFile.open(snapshot);
-        } catch (DamagedBoltException e) {
+        } catch (CorruptBoltException e) {
             throw damaged(e);
         }
         try {
@@ -78,9 +78,9 @@ public final class EtcdReader implements Closeable {
      */
     public List<SystemRecord> users() throws IOException {
         EtcdUsers users = new EtcdUsers();
-        visitIfThere("authRoles", (name, role) -> users.role(role));
-        visitIfThere("authUsers", (name, user) -> users.user(user));
-        visitIfThere("auth", users::state);
+        visitIfPresent("authRoles", (name, role) -> users.role(role));
+        visitIfPresent("authUsers", (name, user) -> users.user(user));
+        visitIfPresent("auth", users::state);
         return users.records();
     }
 
@@ -91,7 +91,7 @@ public final class EtcdReader implements Closeable {
      * @return the newest revision
      */
     public long history(StoreFileReader.Visitor visitor) throws IOException {
-        Sequence sequence = new Sequence(Math.max(1, compactRevision));
+        GapCheck sequence = new GapCheck(Math.max(1, compactRevision));
         visit("key", (key, value) -> {
             Revision revision = EtcdRecords.revision(key);
             KeyValue kv = EtcdRecords.keyValue(value);
@@ -100,14 +100,14 @@ public final class EtcdReader implements Closeable {
                 visitor.version(revision, KeyValue.tombstone(kv.key(), revision.main()));
             } else if (!kv.key().isEmpty()) {
                 // an empty key is a placeholder that only raises the revision after a restore
-                requireSound(revision, kv);
+                requireValid(revision, kv);
                 visitor.version(revision, kv);
             }
         });
         return sequence.newest();
     }
 
-    private static void requireSound(Revision revision, KeyValue kv) throws DamagedBackupException {
+    private static void requireValid(Revision revision, KeyValue kv) throws DamagedBackupException {
         boolean sound = kv.modRevision() == revision.main()
                 && kv.createRevision() > 0
                 && kv.createRevision() <= kv.modRevision()
@@ -119,20 +119,20 @@ public final class EtcdReader implements Closeable {
     }
 
     private void visit(String bucket, BoltFile.Visitor visitor) throws IOException {
-        if (!visitIfThere(bucket, visitor)) {
+        if (!visitIfPresent(bucket, visitor)) {
             throw new DamagedBackupException("the file is not an etcd v3 database: it has no bucket '" + bucket + "'");
         }
     }
 
-    private boolean visitIfThere(String bucket, BoltFile.Visitor visitor) throws IOException {
+    private boolean visitIfPresent(String bucket, BoltFile.Visitor visitor) throws IOException {
         try {
             return file.visit(bucket, visitor);
-        } catch (DamagedBoltException e) {
+        } catch (CorruptBoltException e) {
             throw damaged(e);
         }
     }
 
-    private static DamagedBackupException damaged(DamagedBoltException damage) {
+    private static DamagedBackupException damaged(CorruptBoltException damage) {
         return new DamagedBackupException(String.valueOf(damage.getMessage()));
     }
 
@@ -142,12 +142,12 @@ public final class EtcdReader implements Closeable {
     }
 
     /** Checks that the history has no gaps above the compact revision. */
-    private static final class Sequence {
+    private static final class GapCheck {
         private final long compacted;
         private long main;
         private int sub;
 
-        Sequence(long compacted) {
+        GapCheck(long compacted) {
             this.compacted = compacted;
             this.main = compacted;
         }

@@ -11,7 +11,7 @@ final class EtcdRecords {
     /** The size of an encoded revision: main revision, underscore, sub revision. */
     private static final int REVISION_LENGTH = 2 * Long.BYTES + 1;
 
-    private static final byte LINE = '_';
+    private static final byte SEPARATOR = '_';
     private static final byte TOMBSTONE = 't';
 
     private EtcdRecords() {}
@@ -19,7 +19,7 @@ final class EtcdRecords {
     /** Encodes a revision as the key of a record. */
     static byte[] revision(Revision revision, boolean tombstone) {
         ByteBuffer key = ByteBuffer.allocate(REVISION_LENGTH + (tombstone ? 1 : 0));
-        key.putLong(revision.main()).put(LINE).putLong(revision.sub());
+        key.putLong(revision.main()).put(SEPARATOR).putLong(revision.sub());
         return (tombstone ? key.put(TOMBSTONE) : key).array();
     }
 
@@ -30,7 +30,7 @@ final class EtcdRecords {
      *     lower than etcd's
      */
     static Revision revision(byte[] key) throws DamagedBackupException {
-        if (key.length < REVISION_LENGTH || key.length > REVISION_LENGTH + 1 || key[Long.BYTES] != LINE) {
+        if (key.length < REVISION_LENGTH || key.length > REVISION_LENGTH + 1 || key[Long.BYTES] != SEPARATOR) {
             throw new DamagedBackupException("the etcd snapshot contains a malformed revision");
         }
         ByteBuffer numbers = ByteBuffer.wrap(key);

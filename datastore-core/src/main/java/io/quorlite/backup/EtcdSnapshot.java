@@ -8,7 +8,7 @@ import io.quorlite.history.IndexSize;
 import io.quorlite.history.StoreFile;
 import io.quorlite.history.StoreFileReader;
 import io.quorlite.history.StoreFileWriter;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -39,9 +39,9 @@ public final class EtcdSnapshot {
      * Returns whether the file starts like a bbolt database. Such a file may be an etcd snapshot, possibly a corrupt
      * one.
      */
-    public static boolean isOne(Path file) throws IOException {
+    public static boolean isEtcdSnapshot(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return BoltFile.isOne(in.readNBytes(BoltFile.HEAD_LENGTH));
+            return BoltFile.isBoltFile(in.readNBytes(BoltFile.HEAD_LENGTH));
         }
     }
 
@@ -53,17 +53,17 @@ public final class EtcdSnapshot {
      * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
     public static void write(Path data, Path file) throws IOException {
-        write(data, file, Pace.full());
+        write(data, file, Throttle.none());
     }
 
     /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code pace}. */
-    public static void write(Path data, Path file, Pace pace) throws IOException {
+    public static void write(Path data, Path file, Throttle pace) throws IOException {
         make(file, unfinished -> {
-            try (StoreFileReader store = StoreFileReader.open(DataDirectory.located(data));
+            try (StoreFileReader store = StoreFileReader.open(DataDirectory.checkedAbsolutePath(data));
                     BoltWriter database = BoltWriter.open(unfinished)) {
                 EtcdWriter.write(store, database, pace);
             }
-            EtcdHash.put(unfinished, pace);
+            EtcdHash.append(unfinished, pace);
         });
     }
 
@@ -129,9 +129,9 @@ public final class EtcdSnapshot {
                         hash,
                         ORIGIN,
                         Files.getLastModifiedTime(snapshot).toInstant().truncatedTo(ChronoUnit.SECONDS));
-                store.describe(made[0].describe());
+                store.writeBackupMetadata(made[0].describe());
             }
-            Seal.put(unfinished, Pace.full());
+            ChecksumTrailer.append(unfinished, Throttle.none());
         });
         return made[0];
     }
@@ -143,7 +143,7 @@ public final class EtcdSnapshot {
 
     private static void make(Path file, Content content) throws IOException {
         BackupFile.requireNew(file);
-        Path unfinished = BackupFile.unfinished(DataDirectory.located(file));
+        Path unfinished = BackupFile.temporaryPath(DataDirectory.checkedAbsolutePath(file));
         try {
             BackupFile.createPrivate(unfinished);
             content.write(unfinished);

@@ -32,7 +32,7 @@ final class EtcdUsers {
     private static final String ROOT = "root"; // has all permissions, regardless of its grants
 
     private final SystemTable records = SystemTable.of(List.of());
-    private AuthState made = AuthState.NONE;
+    private AuthState authState = AuthState.NONE;
 
     static void write(AuthState users, BoltWriter database) throws IOException {
         database.begin("auth");
@@ -87,9 +87,9 @@ final class EtcdUsers {
                 default -> {}
             }
         }
-        make(AuthChange.addRole(name));
+        apply(AuthChange.addRole(name));
         for (Permission permission : permissions) {
-            make(AuthChange.grantPermission(name, permission));
+            apply(AuthChange.grantPermission(name, permission));
         }
     }
 
@@ -129,15 +129,15 @@ final class EtcdUsers {
                 default -> {}
             }
         }
-        make(AuthChange.addUser(name, without ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
+        apply(AuthChange.addUser(name, without ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
         for (String role : roles) {
-            make(AuthChange.grantRole(name, role));
+            apply(AuthChange.grantRole(name, role));
         }
     }
 
     void state(byte[] name, byte[] value) throws DamagedBackupException {
         if (text(Bytes.wrap(name)).equals(ENABLED) && value.length == 1 && value[0] == 1) {
-            make(AuthChange.enable());
+            apply(AuthChange.enable());
         }
     }
 
@@ -146,10 +146,10 @@ final class EtcdUsers {
      *
      * @throws DamagedBackupException if Quorlite rejects the change
      */
-    private void make(AuthChange change) throws DamagedBackupException {
+    private void apply(AuthChange change) throws DamagedBackupException {
         SystemTxn txn;
         try {
-            txn = change.on(made).orElse(null);
+            txn = change.on(authState).orElse(null);
         } catch (AuthException refused) {
             throw new DamagedBackupException(
                     "the etcd snapshot's users and roles cannot be imported: " + refused.getMessage());
@@ -159,7 +159,7 @@ final class EtcdUsers {
         }
         for (SystemTxn.Change one : txn.changes()) {
             SystemRecord written = records.change(one);
-            made = written == null ? made : made.with(written);
+            authState = written == null ? authState : authState.with(written);
         }
     }
 

@@ -6,7 +6,7 @@ import io.quorlite.history.StoreFileReader;
 import io.quorlite.history.StorePosition;
 import io.quorlite.lease.Lease;
 import io.quorlite.mvcc.Revision;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ final class EtcdWriter {
 
     private EtcdWriter() {}
 
-    static void write(StoreFileReader store, BoltWriter database, Pace pace) throws IOException {
+    static void write(StoreFileReader store, BoltWriter database, Throttle pace) throws IOException {
         database.begin("alarm"); // etcd fails if a bucket is missing
         EtcdUsers.write(AuthState.of(store.records()), database);
         database.begin("cluster");
@@ -48,7 +48,7 @@ final class EtcdWriter {
      * for it, as {@code etcdutl} does. The placeholder is needed because {@code etcdutl} bumps the revision starting
      * from the last record.
      */
-    private static void history(StoreFileReader store, BoltWriter database, Pace pace) throws IOException {
+    private static void history(StoreFileReader store, BoltWriter database, Throttle pace) throws IOException {
         long[] last = {1};
         store.history((revision, kv) -> {
             database.put(EtcdRecords.revision(revision, kv.isTombstone()), EtcdRecords.keyValue(kv));

@@ -81,7 +81,7 @@ public final class Passphrase {
     }
 
     /** Returns the texts with which a backup may have been encrypted, by this release or by release 0.2. */
-    List<String> readings() {
+    List<String> decodings() {
         return Stream.of(text, textOfRelease02, BYTE_ORDER_MARK + text)
                 .distinct()
                 .toList();

@@ -30,8 +30,8 @@ public record StoreContents(
 
     /** Reads the contents of a backup or an etcd snapshot. */
     public static StoreContents of(Path file) throws IOException {
-        if (!EtcdSnapshot.isOne(file)) {
-            return of(StoreFile.records(DataDirectory.located(file)));
+        if (!EtcdSnapshot.isEtcdSnapshot(file)) {
+            return of(StoreFile.records(DataDirectory.checkedAbsolutePath(file)));
         }
         try (EtcdReader snapshot = EtcdReader.open(file)) {
             return of(snapshot.users());

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a bbolt file, which must not be modified meanwhile. Structural corruption causes a {@link DamagedBoltException}
+ * Reads a bbolt file, which must not be modified meanwhile. Structural corruption causes a {@link CorruptBoltException}
  * and never an endless loop. Corrupt values go undetected, because bbolt has no checksums for them. Not thread-safe.
  */
 public final class BoltFile implements Closeable {
     /** The number of leading bytes needed to recognize a bbolt file. */
-    public static final int HEAD_LENGTH = Page.HEADER_LENGTH + Meta.LENGTH;
+    public static final int HEAD_LENGTH = BoltPage.HEADER_LENGTH + BoltMeta.LENGTH;
 
     /** The tree depth limit. Even with two children per branch, a deeper tree would not fit on any disk. */
     private static final int DEPTH_MAX = 48;
@@ -42,8 +42,9 @@ public final class BoltFile implements Closeable {
      *
      * @param head the first {@link #HEAD_LENGTH} bytes of the file, or fewer if the file is shorter
      */
-    public static boolean isOne(byte[] head) {
-        return head.length == HEAD_LENGTH && Meta.hasMagic(ByteBuffer.wrap(head, Page.HEADER_LENGTH, Meta.LENGTH));
+    public static boolean isBoltFile(byte[] head) {
+        return head.length == HEAD_LENGTH
+                && BoltMeta.hasMagic(ByteBuffer.wrap(head, BoltPage.HEADER_LENGTH, BoltMeta.LENGTH));
     }
 
     public static BoltFile open(Path file) throws IOException {
@@ -81,10 +82,11 @@ public final class BoltFile implements Closeable {
     private void entries(byte[] bucket, Visitor visitor) throws IOException {
         ByteBuffer value = ByteBuffer.wrap(bucket).order(ByteOrder.LITTLE_ENDIAN);
         if (bucket.length < 2 * Long.BYTES) {
-            throw new DamagedBoltException("a bbolt bucket has a truncated header");
+            throw new CorruptBoltException("a bbolt bucket has a truncated header");
         }
         long root = value.getLong(0);
-        Page top = root == 0 ? Page.inline(value.position(2 * Long.BYTES).slice()) : pages.page(root);
+        BoltPage top =
+                root == 0 ? BoltPage.inline(value.position(2 * Long.BYTES).slice()) : pages.page(root);
         Walk walk = new Walk((page, element, key) -> {
             if (!page.isBucket(element)) {
                 visitor.entry(key, page.value(element));
@@ -102,7 +104,7 @@ public final class BoltFile implements Closeable {
     @FunctionalInterface
     private interface Elements {
         /** Visits a leaf element, and returns true to stop the traversal. */
-        boolean element(Page page, int element, byte[] key) throws IOException;
+        boolean element(BoltPage page, int element, byte[] key) throws IOException;
     }
 
     /**
@@ -118,22 +120,22 @@ public final class BoltFile implements Closeable {
             this.elements = elements;
         }
 
-        boolean pages(Page page, int depth) throws IOException {
+        boolean pages(BoltPage page, int depth) throws IOException {
             if (--pagesLeft < 0 || depth > DEPTH_MAX) {
-                throw page.damaged("is part of a cycle in the B+ tree");
+                throw page.corrupt("is part of a cycle in the B+ tree");
             }
             for (int element = 0; element < page.count(); element++) {
-                if (page.isBranch() ? pages(pages.page(page.below(element)), depth + 1) : leaf(page, element)) {
+                if (page.isBranch() ? pages(pages.page(page.childPage(element)), depth + 1) : leaf(page, element)) {
                     return true;
                 }
             }
             return false;
         }
 
-        private boolean leaf(Page page, int element) throws IOException {
+        private boolean leaf(BoltPage page, int element) throws IOException {
             byte[] key = page.key(element);
             if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
-                throw page.damaged("has keys that are out of order");
+                throw page.corrupt("has keys that are out of order");
             }
             last = key;
             return elements.element(page, element, key);

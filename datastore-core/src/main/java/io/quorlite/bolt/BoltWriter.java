@@ -62,7 +62,7 @@ public final class BoltWriter implements Closeable {
     private void endBucket() throws IOException {
         if (name != null && entries != null) {
             ByteBuffer bucket = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-            buckets.entry(name, bucket.putLong(0, entries.finish()).array(), Page.BUCKET);
+            buckets.entry(name, bucket.putLong(0, entries.finish()).array(), BoltPage.BUCKET);
         }
         name = null;
         entries = null;

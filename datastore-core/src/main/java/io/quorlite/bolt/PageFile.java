@@ -15,9 +15,9 @@ final class PageFile implements Closeable {
     private static final int[] PAGE_SIZES = {4096, 1 << 14, 1 << 16, 512, 1024, 2048, 1 << 13, 1 << 15};
 
     private final FileChannel channel;
-    private final Meta meta;
+    private final BoltMeta meta;
 
-    private PageFile(FileChannel channel, Meta meta) {
+    private PageFile(FileChannel channel, BoltMeta meta) {
         this.channel = channel;
         this.meta = meta;
     }
@@ -25,10 +25,10 @@ final class PageFile implements Closeable {
     static PageFile open(Path file) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         try {
-            Meta meta = newestMeta(channel);
+            BoltMeta meta = newestMeta(channel);
             long needed = meta.pages() * meta.pageSize();
             if (channel.size() < needed) {
-                throw new DamagedBoltException(
+                throw new CorruptBoltException(
                         "the file is truncated: it has " + channel.size() + " bytes, expected at least " + needed);
             }
             return new PageFile(channel, meta);
@@ -38,57 +38,57 @@ final class PageFile implements Closeable {
         }
     }
 
-    private static Meta newestMeta(FileChannel channel) throws IOException {
-        Meta first = meta(channel, 0);
+    private static BoltMeta newestMeta(FileChannel channel) throws IOException {
+        BoltMeta first = meta(channel, 0);
         if (first != null) {
-            Meta second = meta(channel, first.pageSize());
+            BoltMeta second = meta(channel, first.pageSize());
             return second != null && second.transaction() > first.transaction() ? second : first;
         }
         for (int size : PAGE_SIZES) {
-            Meta second = meta(channel, size);
+            BoltMeta second = meta(channel, size);
             if (second != null && second.pageSize() == size) {
                 return second;
             }
         }
-        throw new DamagedBoltException("the file is corrupt or is not a bbolt database: it has no valid meta page");
+        throw new CorruptBoltException("the file is corrupt or is not a bbolt database: it has no valid meta page");
     }
 
-    private static @Nullable Meta meta(FileChannel channel, long page) throws IOException {
-        long at = page + Page.HEADER_LENGTH;
-        return at + Meta.LENGTH > channel.size() ? null : Meta.read(read(channel, at, Meta.LENGTH));
+    private static @Nullable BoltMeta meta(FileChannel channel, long page) throws IOException {
+        long at = page + BoltPage.HEADER_LENGTH;
+        return at + BoltMeta.LENGTH > channel.size() ? null : BoltMeta.read(read(channel, at, BoltMeta.LENGTH));
     }
 
-    Meta meta() {
+    BoltMeta meta() {
         return meta;
     }
 
-    Page page(long id) throws IOException {
+    BoltPage page(long id) throws IOException {
         String name = "bbolt page " + Long.toUnsignedString(id);
         if (id < 2 || id >= meta.pages()) {
-            throw new DamagedBoltException(name + " is referenced, but its ID is out of range");
+            throw new CorruptBoltException(name + " is referenced, but its ID is out of range");
         }
         long start = id * meta.pageSize();
         ByteBuffer beginning = read(channel, start, meta.pageSize()).order(ByteOrder.LITTLE_ENDIAN);
         long pages = 1 + Integer.toUnsignedLong(beginning.getInt(12));
         if (beginning.getLong(0) != id || pages > meta.pages() - id) {
-            throw new DamagedBoltException(name + " has a corrupt header");
+            throw new CorruptBoltException(name + " has a corrupt header");
         }
         long length = pages * meta.pageSize();
-        int described = Page.describedBytes(beginning);
+        int described = BoltPage.headerBytes(beginning);
         if (described > length) {
-            throw new DamagedBoltException(name + " declares more elements than fit in it");
+            throw new CorruptBoltException(name + " declares more elements than fit in it");
         }
         if (described > beginning.limit()) {
             beginning = read(channel, start, described);
         }
-        return new Page(name, length, beginning, (offset, wanted) -> read(channel, start + offset, wanted));
+        return new BoltPage(name, length, beginning, (offset, wanted) -> read(channel, start + offset, wanted));
     }
 
     private static ByteBuffer read(FileChannel channel, long position, int length) throws IOException {
         ByteBuffer read = ByteBuffer.allocate(length);
         while (read.hasRemaining()) {
             if (channel.read(read, position + read.position()) < 0) {
-                throw new DamagedBoltException("the file was truncated while it was being read");
+                throw new CorruptBoltException("the file was truncated while it was being read");
             }
         }
         return read.flip();

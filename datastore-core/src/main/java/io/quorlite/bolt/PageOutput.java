@@ -37,14 +37,14 @@ final class PageOutput implements Closeable {
 
     /** Writes a page and the overflow pages that its elements need, and returns the page ID. */
     long write(int kind, List<TreeWriter.Element> elements) throws IOException {
-        long needed = Page.HEADER_LENGTH;
+        long needed = BoltPage.HEADER_LENGTH;
         for (TreeWriter.Element element : elements) {
             needed += element.bytes();
         }
         long count = (needed + pageSize - 1) / pageSize;
         long id = pages;
         header(id, kind, elements.size(), (int) (count - 1));
-        describe(kind, elements);
+        writeElementHeaders(kind, elements);
         for (TreeWriter.Element element : elements) {
             write(element.key());
             write(element.value());
@@ -59,18 +59,18 @@ final class PageOutput implements Closeable {
     }
 
     private static ByteBuffer header(long id, int kind) {
-        return ByteBuffer.allocate(Page.HEADER_LENGTH)
+        return ByteBuffer.allocate(BoltPage.HEADER_LENGTH)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(id)
                 .putShort((short) kind);
     }
 
     /** Writes the element headers. Each key's offset is relative to the element's own header. */
-    private void describe(int kind, List<TreeWriter.Element> elements) throws IOException {
-        int position = elements.size() * Page.ELEMENT_LENGTH;
+    private void writeElementHeaders(int kind, List<TreeWriter.Element> elements) throws IOException {
+        int position = elements.size() * BoltPage.ELEMENT_LENGTH;
         for (TreeWriter.Element element : elements) {
-            ByteBuffer said = ByteBuffer.allocate(Page.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-            if (kind == Page.BRANCH) {
+            ByteBuffer said = ByteBuffer.allocate(BoltPage.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+            if (kind == BoltPage.BRANCH) {
                 said.putInt(position).putInt(element.key().length).putLong(element.number());
             } else {
                 said.putInt((int) element.number())
@@ -79,7 +79,7 @@ final class PageOutput implements Closeable {
                         .putInt(element.value().length);
             }
             write(said.array());
-            position += element.bytes() - 2 * Page.ELEMENT_LENGTH;
+            position += element.bytes() - 2 * BoltPage.ELEMENT_LENGTH;
         }
     }
 
@@ -110,9 +110,9 @@ final class PageOutput implements Closeable {
         flush();
         channel.position(0);
         for (int id = 0; id < METAS; id++) {
-            write(header(id, Page.META).array());
-            write(new Meta(pageSize, root, pages, id).write().array());
-            write(new byte[pageSize - Page.HEADER_LENGTH - Meta.LENGTH]);
+            write(header(id, BoltPage.META).array());
+            write(new BoltMeta(pageSize, root, pages, id).write().array());
+            write(new byte[pageSize - BoltPage.HEADER_LENGTH - BoltMeta.LENGTH]);
         }
         flush();
     }

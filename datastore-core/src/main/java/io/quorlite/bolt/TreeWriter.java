@@ -17,7 +17,7 @@ final class TreeWriter {
     private byte @Nullable [] last;
 
     TreeWriter(PageOutput output) {
-        this.leaves = new Level(output, Page.LEAF);
+        this.leaves = new Level(output, BoltPage.LEAF);
     }
 
     /**
@@ -45,7 +45,7 @@ final class TreeWriter {
      */
     record Element(byte[] key, byte[] value, long number) {
         int bytes() {
-            return Page.ELEMENT_LENGTH + key.length + value.length;
+            return BoltPage.ELEMENT_LENGTH + key.length + value.length;
         }
     }
 
@@ -57,13 +57,13 @@ final class TreeWriter {
         private final int kind;
         private final int keptMin;
         private final List<Element> elements = new ArrayList<>();
-        private long bytes = Page.HEADER_LENGTH;
-        private @Nullable Level above;
+        private long bytes = BoltPage.HEADER_LENGTH;
+        private @Nullable Level parent;
 
         Level(PageOutput output, int kind) {
             this.output = output;
             this.kind = kind;
-            this.keptMin = kind == Page.BRANCH ? BRANCHES_MIN : 1;
+            this.keptMin = kind == BoltPage.BRANCH ? BRANCHES_MIN : 1;
         }
 
         void add(Element element) throws IOException {
@@ -78,21 +78,21 @@ final class TreeWriter {
 
         private void write(int count) throws IOException {
             List<Element> written = elements.subList(0, count);
-            if (above == null) {
-                above = new Level(output, Page.BRANCH);
+            if (parent == null) {
+                parent = new Level(output, BoltPage.BRANCH);
             }
             byte[] first = written.get(0).key();
-            above.add(new Element(first, NOTHING, output.write(kind, written)));
+            parent.add(new Element(first, NOTHING, output.write(kind, written)));
             written.forEach(element -> bytes -= element.bytes());
             written.clear();
         }
 
         long finish() throws IOException {
-            if (above == null) {
+            if (parent == null) {
                 return output.write(kind, elements);
             }
             write(elements.size());
-            return above.finish();
+            return parent.finish();
         }
     }
 }

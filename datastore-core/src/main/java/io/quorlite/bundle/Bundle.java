@@ -45,7 +45,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
      * content.
      *
      * @param end the offset at which the bundle ends; other data may follow in the file
-     * @throws DamagedBundleException if the directory or footer is corrupt or missing
+     * @throws CorruptBundleException if the directory or footer is corrupt or missing
      */
     public static Bundle read(Path file, long firstBytes, long end) throws IOException {
         if (end == firstBytes) {
@@ -58,7 +58,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
 
     private static Bundle read(FileChannel channel, long firstBytes, long end) throws IOException {
         if (end < firstBytes + FOOTER_BYTES) {
-            throw cutOff(end);
+            throw truncated(end);
         }
         ByteBuffer footer = read(channel, end - FOOTER_BYTES, FOOTER_BYTES);
         int count = footer.getInt();
@@ -66,7 +66,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
         int directoryBytes = footer.getInt();
         int crc = footer.getInt();
         if (footer.getLong() != MAGIC) {
-            throw cutOff(end);
+            throw truncated(end);
         }
         if (first != firstBytes
                 || count < 1
@@ -74,21 +74,21 @@ public record Bundle(long firstBytes, List<Part> parts) {
                 || directoryBytes < 0
                 || directoryBytes > PARTS_MAX * (PART_BYTES + NAME_BYTES_MAX)
                 || directoryBytes > end - firstBytes - FOOTER_BYTES) {
-            throw new DamagedBundleException("the footer that describes the file's SQL databases has invalid values");
+            throw new CorruptBundleException("the footer that describes the file's SQL databases has invalid values");
         }
         ByteBuffer directory = read(channel, end - FOOTER_BYTES - directoryBytes, directoryBytes);
         if (Directory.crc(directory.array(), count, first) != crc) {
-            throw new DamagedBundleException("the file's list of SQL databases fails its checksum");
+            throw new CorruptBundleException("the file's list of SQL databases fails its checksum");
         }
         Bundle bundle = new Bundle(firstBytes, Directory.decode(directory, count));
         if (bundle.offset(bundle.parts.size()) != end - FOOTER_BYTES - directoryBytes) {
-            throw new DamagedBundleException("the listed sizes of the SQL databases do not match the file's size");
+            throw new CorruptBundleException("the listed sizes of the SQL databases do not match the file's size");
         }
         return bundle;
     }
 
-    private static DamagedBundleException cutOff(long end) {
-        return new DamagedBundleException(
+    private static CorruptBundleException truncated(long end) {
+        return new CorruptBundleException(
                 "the file is truncated after " + end + " bytes: SQL databases are missing at its end");
     }
 
@@ -96,7 +96,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
         ByteBuffer data = ByteBuffer.allocate(length);
         while (data.hasRemaining()) {
             if (channel.read(data, offset + data.position()) < 0) {
-                throw new DamagedBundleException("the file was truncated while it was being read");
+                throw new CorruptBundleException("the file was truncated while it was being read");
             }
         }
         return data.flip();
@@ -115,7 +115,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
      * Verifies the checksums of all parts.
      *
      * @param step called after each chunk
-     * @throws DamagedBundleException if a part is corrupt
+     * @throws CorruptBundleException if a part is corrupt
      */
     public void verify(Path file, Runnable step) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -132,7 +132,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
      *
      * @param targets maps a part's name to its target file, which is overwritten
      * @param step called after each chunk
-     * @throws DamagedBundleException if a part is corrupt
+     * @throws CorruptBundleException if a part is corrupt
      */
     public void unpack(Path file, Function<String, Path> targets, Runnable step) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -149,7 +149,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
     /**
      * Extracts one part into a synced file, without modifying the bundle.
      *
-     * @throws DamagedBundleException if the part is missing or corrupt
+     * @throws CorruptBundleException if the part is missing or corrupt
      */
     public void extract(Path file, String name, Path target) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -160,7 +160,7 @@ public record Bundle(long firstBytes, List<Part> parts) {
                 }
             }
         }
-        throw new DamagedBundleException("the file does not contain SQL database " + name);
+        throw new CorruptBundleException("the file does not contain SQL database " + name);
     }
 
     private static void extract(FileChannel channel, long offset, Part part, Path target, Runnable step)

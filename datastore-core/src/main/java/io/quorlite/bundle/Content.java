@@ -13,7 +13,7 @@ final class Content {
     /**
      * Passes the content of a part to {@code pieces}, chunk by chunk.
      *
-     * @throws DamagedBundleException after the last chunk, if the checksum does not match
+     * @throws CorruptBundleException after the last chunk, if the checksum does not match
      */
     static void read(FileChannel channel, long offset, Part part, Consumer<ByteBuffer> pieces) throws IOException {
         CRC32C crc = new CRC32C();
@@ -25,7 +25,7 @@ final class Content {
             done += length;
         }
         if ((int) crc.getValue() != part.crc()) {
-            throw new DamagedBundleException("SQL database " + part.name() + " in the file fails its checksum");
+            throw new CorruptBundleException("SQL database " + part.name() + " in the file fails its checksum");
         }
     }
 

@@ -46,7 +46,7 @@ final class Directory {
         return (int) crc.getValue();
     }
 
-    static List<Part> decode(ByteBuffer directory, int count) throws DamagedBundleException {
+    static List<Part> decode(ByteBuffer directory, int count) throws CorruptBundleException {
         try {
             List<Part> parts = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -54,16 +54,16 @@ final class Directory {
                 directory.get(name);
                 Part part = new Part(new String(name, StandardCharsets.UTF_8), directory.getLong(), directory.getInt());
                 if (part.length() < 0) {
-                    throw new DamagedBundleException("the file's list of SQL databases contains a negative size");
+                    throw new CorruptBundleException("the file's list of SQL databases contains a negative size");
                 }
                 parts.add(part);
             }
             if (directory.hasRemaining()) {
-                throw new DamagedBundleException("the file's list of SQL databases is longer than its footer states");
+                throw new CorruptBundleException("the file's list of SQL databases is longer than its footer states");
             }
             return parts;
         } catch (BufferUnderflowException e) {
-            throw new DamagedBundleException("the file's list of SQL databases is shorter than its footer states");
+            throw new CorruptBundleException("the file's list of SQL databases is shorter than its footer states");
         }
     }
 }

@@ -14,11 +14,11 @@ public sealed interface Command
                 Command.LeaseCheckpoint,
                 Command.Compact,
                 Command.SystemWrite,
-                Command.By,
+                Command.Authenticated,
                 Command.Login,
                 Command.InTerm,
                 RestoreStep,
-                SqlRound {
+                CommitGroup {
     /** A transaction; a single put or delete is a transaction of one operation. */
     record Write(Txn txn) implements Command {}
 
@@ -55,16 +55,16 @@ public sealed interface Command
      *
      * @param command a {@link Write}, {@link LeaseGrant}, {@link LeaseRevoke} or {@link Compact}
      */
-    record By(Caller caller, Command command) implements Command {
-        public By {
-            if (!isClients(command) || caller instanceof Caller.Nobody) {
+    record Authenticated(Caller caller, Command command) implements Command {
+        public Authenticated {
+            if (!isClientCommand(command) || caller instanceof Caller.Nobody) {
                 throw new IllegalArgumentException(
                         "the command must be a client command with an authenticated caller: " + command);
             }
         }
 
         /** Returns whether {@code command} is of a type that clients can request. */
-        public static boolean isClients(Command command) {
+        public static boolean isClientCommand(Command command) {
             return command instanceof Write
                     || command instanceof LeaseGrant
                     || command instanceof LeaseRevoke

@@ -25,7 +25,7 @@ import java.util.List;
  *           10 with a caller     0 for the host, or 1, user(length, bytes), since(varint); then kind(1 byte) and
  *                                body of a client command
  *           11 login             user(length, bytes)  since(varint)  hash of the token(length, bytes)
- *           12 SQL commit group  see {@link SqlRoundCodec}
+ *           12 SQL commit group  see {@link CommitGroupCodec}
  * </pre>
  *
  * <p>See {@link TxnCodec} for operations and compares. Fixed-size numbers are big-endian; see {@link ByteWriter} for
@@ -49,7 +49,7 @@ public final class CommandCodec {
     private static final int RESTORE_STEP = 9;
     private static final int BY = 10;
     private static final int LOGIN = 11;
-    private static final int SQL_ROUND = 12;
+    private static final int COMMIT_GROUP = 12;
 
     private static final int HOST = 0;
     private static final int USER = 1;
@@ -122,7 +122,7 @@ public final class CommandCodec {
         } else if (command instanceof RestoreStep step) {
             out.octet(RESTORE_STEP);
             RestoreStepCodec.write(out, step);
-        } else if (command instanceof Command.By by) {
+        } else if (command instanceof Command.Authenticated by) {
             out.octet(BY);
             writeCaller(out, by.caller());
             writeCommand(out, by.command());
@@ -131,9 +131,9 @@ public final class CommandCodec {
             out.bytes(Bytes.utf8(login.user()));
             out.number(login.since());
             out.bytes(login.token());
-        } else if (command instanceof SqlRound round) {
-            out.octet(SQL_ROUND);
-            SqlRoundCodec.write(out, round);
+        } else if (command instanceof CommitGroup round) {
+            out.octet(COMMIT_GROUP);
+            CommitGroupCodec.write(out, round);
         } else if (command instanceof Command.InTerm bound) {
             out.octet(IN_TERM);
             out.number(bound.term());
@@ -195,10 +195,10 @@ public final class CommandCodec {
             default -> throw in.malformed("unknown kind of caller " + kind);
         };
         Command command = readPlain(in, in.octet());
-        if (!Command.By.isClients(command)) {
+        if (!Command.Authenticated.isClientCommand(command)) {
             throw in.malformed("a command with a caller is not a client command");
         }
-        return new Command.By(caller, command);
+        return new Command.Authenticated(caller, command);
     }
 
     private static String text(ByteReader in) {
@@ -216,7 +216,7 @@ public final class CommandCodec {
             case SYSTEM_WRITE -> new Command.SystemWrite(SystemTxnCodec.read(in));
             case RESTORE_STEP -> RestoreStepCodec.read(in);
             case LOGIN -> new Command.Login(text(in), in.number(), in.bytes());
-            case SQL_ROUND -> SqlRoundCodec.read(in);
+            case COMMIT_GROUP -> CommitGroupCodec.read(in);
             default -> throw in.malformed("unknown kind of command " + kind);
         };
     }

@@ -15,7 +15,7 @@ public sealed interface RestoreStep extends Command {
     record Begin(@Override long id, long bytes) implements RestoreStep {}
 
     /** Appends a chunk to the staged backup. */
-    record Piece(@Override long id, long offset, Bytes data) implements RestoreStep {}
+    record Chunk(@Override long id, long offset, Bytes data) implements RestoreStep {}
 
     /**
      * Replaces all keys and leases with the staged backup, at the end of the log entry that contains this step.

@@ -16,7 +16,7 @@ package io.quorlite.command;
 final class RestoreStepCodec {
     private static final int FORMAT = 1;
     private static final int BEGIN = 1;
-    private static final int PIECE = 2;
+    private static final int CHUNK = 2;
     private static final int LOAD = 3;
     private static final int DROP = 4;
 
@@ -27,8 +27,8 @@ final class RestoreStepCodec {
         if (step instanceof RestoreStep.Begin begin) {
             writeHead(out, BEGIN, step);
             out.number(begin.bytes());
-        } else if (step instanceof RestoreStep.Piece piece) {
-            writeHead(out, PIECE, step);
+        } else if (step instanceof RestoreStep.Chunk piece) {
+            writeHead(out, CHUNK, step);
             out.number(piece.offset());
             out.bytes(piece.data());
         } else if (step instanceof RestoreStep.Load load) {
@@ -54,7 +54,7 @@ final class RestoreStepCodec {
         long id = in.fixedLong();
         return switch (kind) {
             case BEGIN -> new RestoreStep.Begin(id, in.number());
-            case PIECE -> new RestoreStep.Piece(id, in.number(), in.bytes());
+            case CHUNK -> new RestoreStep.Chunk(id, in.number(), in.bytes());
             case LOAD -> new RestoreStep.Load(id, in.fixedLong(), in.number());
             case DROP -> new RestoreStep.Drop(id);
             default -> throw in.malformed("unknown kind of restore step " + kind);

@@ -19,7 +19,7 @@ public record SqlStatement(
         long delayMillis,
         boolean counts,
         int timeless,
-        @Nullable Memory memory,
+        @Nullable SessionState memory,
         int resultCode,
         List<SqlValue> parameters) {
     public SqlStatement {
@@ -59,5 +59,5 @@ public record SqlStatement(
     /**
      * The values of {@code last_insert_rowid()} and {@code changes()} that the client's earlier statements produced.
      */
-    public record Memory(long lastRowid, long changes) {}
+    public record SessionState(long lastRowid, long changes) {}
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * the timer thread.
  */
 final class AbandonedRestore {
-    static final Duration SILENCE_MAX = Duration.ofMinutes(10);
+    static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
     private final Supplier<@Nullable Staging> staging;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final LongConsumer drop;
     private final LongSupplier nanoClock;
     private @Nullable Staging seen;
@@ -28,9 +28,9 @@ final class AbandonedRestore {
      *     later if the proposal is lost
      */
     AbandonedRestore(
-            Supplier<@Nullable Staging> staging, BooleanSupplier leads, LongConsumer drop, LongSupplier nanoClock) {
+            Supplier<@Nullable Staging> staging, BooleanSupplier isLeader, LongConsumer drop, LongSupplier nanoClock) {
         this.staging = staging;
-        this.leads = leads;
+        this.isLeader = isLeader;
         this.drop = drop;
         this.nanoClock = nanoClock;
     }
@@ -42,7 +42,7 @@ final class AbandonedRestore {
         if (!Objects.equals(now, seen)) {
             seen = now;
             sinceNanos = nanos;
-        } else if (now != null && nanos - sinceNanos > SILENCE_MAX.toNanos() && leads.getAsBoolean()) {
+        } else if (now != null && nanos - sinceNanos > IDLE_MAX.toNanos() && isLeader.getAsBoolean()) {
             sinceNanos = nanos;
             drop.accept(now.id());
         }

@@ -25,14 +25,14 @@ public final class Accounts {
     private final Supplier<AuthState> auth;
     private final SystemRecords records;
     private final ClusterVersion version;
-    private final SuccessiveChanges changes;
+    private final SerialChanges changes;
     private final Caller caller;
 
     Accounts(
             Supplier<AuthState> auth,
             SystemRecords records,
             ClusterVersion version,
-            SuccessiveChanges changes,
+            SerialChanges changes,
             Caller caller) {
         this.auth = auth;
         this.records = records;
@@ -46,13 +46,14 @@ public final class Accounts {
      * {@code root} role when it commits. Fails if the cluster version is below 0.2.
      */
     public CompletableFuture<Void> change(AuthChange change) {
-        return Refusals.translated(version.reaches(0, 2)
-                .thenCompose(reached ->
-                        reached ? changes.make(() -> attempt(change)) : CompletableFuture.failedFuture(early())));
+        return ExceptionMapper.translated(version.reaches(0, 2)
+                .thenCompose(reached -> reached
+                        ? changes.make(() -> attempt(change))
+                        : CompletableFuture.failedFuture(notFinalized())));
     }
 
     /** Returns the error for a cluster below version 0.2, whose older members would not enforce permissions. */
-    private static AuthException early() {
+    private static AuthException notFinalized() {
         return new AuthException(
                 AuthException.Kind.NOT_FINALIZED,
                 "users and roles require cluster version 0.2 or later: upgrade every node, then run"
@@ -103,7 +104,7 @@ public final class Accounts {
     }
 
     private <T> CompletableFuture<T> read(Consumer<AuthState> need, Function<AuthState, T> answer) {
-        return Refusals.translated(records.sync().thenApply(synced -> {
+        return ExceptionMapper.translated(records.sync().thenApply(synced -> {
             AuthState now = auth.get();
             need.accept(now);
             return answer.apply(now);

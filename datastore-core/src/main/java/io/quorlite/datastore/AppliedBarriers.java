@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 final class AppliedBarriers {
     private final Replication replication;
     private final AppliedIndex applied;
-    private final Attempts attempts;
+    private final LeaderRetries attempts;
 
-    AppliedBarriers(Replication replication, AppliedIndex applied, Attempts attempts) {
+    AppliedBarriers(Replication replication, AppliedIndex applied, LeaderRetries attempts) {
         this.replication = replication;
         this.applied = applied;
         this.attempts = attempts;

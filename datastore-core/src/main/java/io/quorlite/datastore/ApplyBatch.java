@@ -1,9 +1,9 @@
 package io.quorlite.datastore;
 
 import io.quorlite.command.CommandCodec;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.Proposal;
 import io.quorlite.command.RequestId;
-import io.quorlite.command.SqlRound;
 import io.quorlite.history.Store;
 import io.quorlite.integrity.HashTrail;
 import io.quorlite.mvcc.ResultMemory;
@@ -30,16 +30,16 @@ final class ApplyBatch implements StoreState.Batch {
     private final Iterator<CommittedEntry> entries;
     private final Predicate<RequestId> awaited;
     private final WatchHub hub;
-    private final ApplyCounts counts;
+    private final ApplyMetrics counts;
     private final HashTrail trail;
     private final long resultBytesMax;
-    private final List<Answered> answered = new ArrayList<>();
-    private final List<Outcome> followed = new ArrayList<>();
+    private final List<EntryResults> entryResults = new ArrayList<>();
+    private final List<Outcome> nonWriteOutcomes = new ArrayList<>();
     private long lastIndex;
     private long lastTerm;
     private long producedBytes;
     private boolean loading;
-    private final List<Round> rounds = new ArrayList<>();
+    private final List<OrderedCommitGroup> commitGroups = new ArrayList<>();
     private boolean changesDatabases;
 
     /**
@@ -53,7 +53,7 @@ final class ApplyBatch implements StoreState.Batch {
             Iterator<CommittedEntry> entries,
             Predicate<RequestId> awaited,
             WatchHub hub,
-            ApplyCounts counts,
+            ApplyMetrics counts,
             HashTrail trail,
             long resultBytesMax) {
         this.entries = entries;
@@ -65,10 +65,10 @@ final class ApplyBatch implements StoreState.Batch {
     }
 
     /** One entry's term, its proposals for which a local caller is waiting, and their outcomes. */
-    record Answered(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
+    record EntryResults(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 
     /** A commit group of an SQL database, with its approximate size in bytes and its log position. */
-    record Round(SqlRound round, long bytes, long index, long term) {}
+    record OrderedCommitGroup(CommitGroup round, long bytes, long index, long term) {}
 
     @Override
     public void write(Store store, KvStateMachine machine) {
@@ -107,9 +107,9 @@ final class ApplyBatch implements StoreState.Batch {
             events.add(outcome.events());
             loading |= outcome instanceof Outcome.Loading;
             producedBytes += OutcomeSize.ofEvents(outcome);
-            if (outcome instanceof Outcome.RoundOrdered ordered) {
+            if (outcome instanceof Outcome.CommitGroupOrdered ordered) {
                 long bytes = CommandCost.bytes(ordered.round());
-                rounds.add(new Round(ordered.round(), bytes, entry.index(), entry.term()));
+                commitGroups.add(new OrderedCommitGroup(ordered.round(), bytes, entry.index(), entry.term()));
                 producedBytes += bytes;
             }
             if (isAwaited) {
@@ -124,10 +124,10 @@ final class ApplyBatch implements StoreState.Batch {
                 producedBytes += OutcomeSize.ofResults(result);
             }
             if (!(outcome instanceof Outcome.Written)) {
-                followed.add(outcome);
+                nonWriteOutcomes.add(outcome);
             }
         }
-        answered.add(new Answered(entry.term(), own, results));
+        entryResults.add(new EntryResults(entry.term(), own, results));
     }
 
     long lastIndex() {
@@ -139,32 +139,32 @@ final class ApplyBatch implements StoreState.Batch {
     }
 
     /** Returns one element per applied entry, in log order, including entries with no awaited proposal. */
-    List<Answered> answered() {
-        return answered;
+    List<EntryResults> entryResults() {
+        return entryResults;
     }
 
     /** Returns the outcomes other than key writes, which components besides the database and watches may need. */
-    List<Outcome> followed() {
-        return followed;
+    List<Outcome> nonWriteOutcomes() {
+        return nonWriteOutcomes;
     }
 
     /** Returns whether the last entry requires the data to be replaced by a backup. */
-    boolean isLoading() {
+    boolean restoresBackup() {
         return loading;
     }
 
     /** Returns the commit groups of SQL databases in this batch, in log order. */
-    List<Round> rounds() {
-        return rounds;
+    List<OrderedCommitGroup> commitGroups() {
+        return commitGroups;
     }
 
-    /** Returns whether the last entry created or dropped SQL databases. That change follows all of {@link #rounds}. */
+    /** Returns whether the last entry created or dropped SQL databases. That change follows all of {@link #commitGroups}. */
     boolean changesDatabases() {
         return changesDatabases;
     }
 
     boolean changesRecords() {
-        return followed.stream()
+        return nonWriteOutcomes.stream()
                 .anyMatch(outcome -> outcome instanceof Outcome.SystemWritten written && written.applied());
     }
 }

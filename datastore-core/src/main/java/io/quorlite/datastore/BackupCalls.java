@@ -10,8 +10,8 @@ import io.quorlite.disk.DiskSpace;
 import io.quorlite.history.StoreFile;
 import io.quorlite.history.StorePosition;
 import io.quorlite.sqlite.DatabaseSize;
-import io.quorlite.sqlite.NoRoomException;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.InsufficientSpaceException;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,17 +36,17 @@ final class BackupCalls {
 
     private final DataDirectory directory;
     private final StoreState state;
-    private final StoreCopies copies;
+    private final StoreSnapshots copies;
     private final DiskSpace disk;
     private final ReadPath reads;
     private final InstantSource clock;
-    private final ReentrantLock underWay = new ReentrantLock();
-    private final SentBackups sent;
+    private final ReentrantLock inProgress = new ReentrantLock();
+    private final BackupDownloads sent;
 
     BackupCalls(
             DataDirectory directory,
             StoreState state,
-            StoreCopies copies,
+            StoreSnapshots copies,
             DiskSpace disk,
             ReadPath reads,
             InstantSource clock,
@@ -57,12 +57,12 @@ final class BackupCalls {
         this.disk = disk;
         this.reads = reads;
         this.clock = clock;
-        this.sent = new SentBackups(directory.staging(), nanoClock);
+        this.sent = new BackupDownloads(directory.staging(), nanoClock);
     }
 
     /** Reclaims the disk space of backup downloads whose client has stopped reading. Call it periodically. */
-    void lookAtSent() {
-        sent.look();
+    void closeStalledDownloads() {
+        sent.closeOverdue();
     }
 
     /**
@@ -77,7 +77,7 @@ final class BackupCalls {
     FileChannel openForEtcd() throws IOException {
         return sent.open(file -> write(file, copy -> {
             var unused = state.copyTo(copy);
-            EtcdSnapshot.write(copy, file, pace());
+            EtcdSnapshot.write(copy, file, throttle());
             return file;
         }));
     }
@@ -90,7 +90,7 @@ final class BackupCalls {
     Backup write(Path file, Set<String> without) throws IOException {
         return write(file, copy -> {
             StorePosition position = copies.copyTo(copy, without).position();
-            Pace pace = pace();
+            Throttle pace = throttle();
             return BackupFile.write(
                     copy, file, describe(position, StoreFile.hash(copy, pace).hash()), pace);
         });
@@ -98,25 +98,25 @@ final class BackupCalls {
 
     /** A backup format: writes a snapshot to the given temporary path and converts it to the backup file. */
     @FunctionalInterface
-    private interface Form<T> {
+    private interface Format<T> {
         T write(Path copy) throws IOException;
     }
 
-    private <T> T write(Path file, Form<T> form) throws IOException {
-        if (!underWay.tryLock()) {
+    private <T> T write(Path file, Format<T> form) throws IOException {
+        if (!inProgress.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another backup is in progress; retry after it has finished");
         }
         Path copy = directory.staging().resolve("backup-copy");
         try {
             BackupFile.requireNew(file);
             requireData();
-            requireRoom(file);
+            requireSpace(file);
             catchUp();
             Files.deleteIfExists(copy);
             return form.write(copy);
         } finally {
             Files.deleteIfExists(copy);
-            underWay.unlock();
+            inProgress.unlock();
         }
     }
 
@@ -139,26 +139,26 @@ final class BackupCalls {
         } catch (CompletionException e) {
             log.warn(
                     "the backup may lack the newest writes because the linearizable read failed: {}",
-                    Refusals.of(e).getMessage());
+                    ExceptionMapper.of(e).getMessage());
         }
     }
 
     /** Rejects the backup if it would leave too little disk space for clients' writes. */
-    private void requireRoom(Path file) throws IOException {
+    private void requireSpace(Path file) throws IOException {
         DatabaseSize size = state.size();
         Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());
         boolean beside = Files.getFileStore(target).equals(Files.getFileStore(directory.staging()));
         long databases = copies.databaseBytes();
         long bytes = size.totalBytes() + databases + (beside ? size.inUseBytes() + databases : 0);
         if (!disk.canLend(bytes)) {
-            throw new NoRoomException("not enough disk space for a backup: it temporarily needs " + bytes
+            throw new InsufficientSpaceException("not enough disk space for a backup: it temporarily needs " + bytes
                     + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }
     }
 
     /** Returns a throttle for background work that competes with this member's writes. */
-    Pace pace() {
-        return Pace.beside(() -> state.position().appliedIndex());
+    Throttle throttle() {
+        return Throttle.whileWriting(() -> state.position().appliedIndex());
     }
 
     /** Returns the metadata for a backup of this member's data at {@code position}. */

@@ -4,7 +4,7 @@ import io.quorlite.command.RestoreStep;
 import io.quorlite.directory.DataDirectory;
 import io.quorlite.history.StoreFile;
 import io.quorlite.members.ClusterVersion;
-import io.quorlite.members.RollCall;
+import io.quorlite.members.RestorePreflight;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
@@ -14,11 +14,11 @@ import java.util.function.LongSupplier;
  * @param formerData turns the data that a restore replaced into a backup
  * @param abandoned cleans up restores whose upload has stalled
  */
-record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restores, AbandonedRestore abandoned) {
+record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls restores, AbandonedRestore abandoned) {
     static BackupParts of(
             DataDirectory directory,
             StoreState state,
-            StoreCopies copies,
+            StoreSnapshots copies,
             LogParts log,
             ReadPath reads,
             SystemCalls records,
@@ -28,12 +28,12 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
             LongSupplier nanoClock) {
         BackupCalls calls =
                 new BackupCalls(directory, state, copies, health.disk(), reads, InstantSource.system(), nanoClock);
-        RollCall rollCall = new RollCall(
-                log.replication(), records, backup -> obstacle(backup, state, copies, health), threads.timer());
+        RestorePreflight rollCall = new RestorePreflight(
+                log.replication(), records, backup -> restoreBlocker(backup, state, copies, health), threads.timer());
         records.listen(rollCall::changed);
         return new BackupParts(
                 calls,
-                new FormerData(directory.database(), calls, threads.formerData()),
+                new PreRestoreData(directory.database(), calls, threads.formerData()),
                 new RestoreCalls(
                         directory.staging(),
                         log.replication(),
@@ -42,7 +42,7 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
                         reads,
                         rollCall,
                         version,
-                        health::roomRefusal),
+                        health::diskSpaceError),
                 new AbandonedRestore(
                         state::staging,
                         () -> log.status().isLeader(),
@@ -53,7 +53,8 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
     }
 
     /** Returns the reason why this member cannot restore the backup, or an empty string if it can. */
-    private static String obstacle(RollCall.Question backup, StoreState state, StoreCopies copies, HealthParts health) {
+    private static String restoreBlocker(
+            RestorePreflight.Request backup, StoreState state, StoreSnapshots copies, HealthParts health) {
         long bytes = backup.bytes();
         if (!StoreFile.knowsSchema(backup.schema())) {
             return "runs a version that cannot read this backup";
@@ -73,6 +74,7 @@ record BackupParts(BackupCalls calls, FormerData formerData, RestoreCalls restor
         return health.disk().canLend(needed)
                 ? ""
                 : "has " + health.disk().status().freeBytes()
-                        + " bytes of free disk space, too little for a restore that temporarily needs " + needed + " bytes";
+                        + " bytes of free disk space, too little for a restore that temporarily needs " + needed
+                        + " bytes";
     }
 }

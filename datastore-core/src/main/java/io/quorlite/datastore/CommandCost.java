@@ -2,8 +2,8 @@ package io.quorlite.datastore;
 
 import io.quorlite.auth.Caller;
 import io.quorlite.command.Command;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.RestoreStep;
-import io.quorlite.command.SqlRound;
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlTransaction;
 import io.quorlite.history.IndexSize;
@@ -33,7 +33,7 @@ final class CommandCost {
         if (command instanceof Command.Write write) {
             return saturated(bytes(write.txn(), OVERHEAD_BYTES));
         }
-        if (command instanceof Command.By by) {
+        if (command instanceof Command.Authenticated by) {
             long name = by.caller() instanceof Caller.User user ? bytes(user.name()) : 0;
             return saturated(OVERHEAD_BYTES + name + bytes(by.command()));
         }
@@ -50,10 +50,10 @@ final class CommandCost {
         if (command instanceof Command.SystemWrite write) {
             return saturated(bytes(write.txn()));
         }
-        if (command instanceof RestoreStep.Piece piece) {
+        if (command instanceof RestoreStep.Chunk piece) {
             return OVERHEAD_BYTES + piece.data().length();
         }
-        if (command instanceof SqlRound round) {
+        if (command instanceof CommitGroup round) {
             return saturated(bytes(round));
         }
         return OVERHEAD_BYTES;
@@ -65,7 +65,7 @@ final class CommandCost {
 
     /** Returns the number of operations that the command adds to a log entry; at least 1. */
     static int operations(Command command) {
-        Command asked = command instanceof Command.By by ? by.command() : command;
+        Command asked = command instanceof Command.Authenticated by ? by.command() : command;
         return asked instanceof Command.Write write ? Math.max(1, operations(write.txn())) : 1;
     }
 
@@ -123,7 +123,7 @@ final class CommandCost {
         return bytes;
     }
 
-    private static long bytes(SqlRound round) {
+    private static long bytes(CommitGroup round) {
         Set<String> texts = new HashSet<>(); // each distinct SQL string is encoded once
         long bytes = OVERHEAD_BYTES;
         for (SqlTransaction transaction : round.transactions()) {

@@ -30,7 +30,7 @@ final class CompactionClaims {
 
     /** Returns whether {@code command} is such a write and may exceed the quota now. */
     boolean admit(Command command) {
-        return command instanceof Command.Write write && isClaim(write.txn()) && takeTurn();
+        return command instanceof Command.Write write && isClaim(write.txn()) && tryAcquire();
     }
 
     private static boolean isClaim(Txn txn) {
@@ -43,7 +43,7 @@ final class CompactionClaims {
                 && txn.failure().stream().allMatch(Op.Range.class::isInstance);
     }
 
-    private synchronized boolean takeTurn() {
+    private synchronized boolean tryAcquire() {
         long now = nanoClock.getAsLong();
         if (now - nextNanos < 0) {
             return false;

@@ -2,8 +2,8 @@ package io.quorlite.datastore;
 
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.jdbc.QuorliteDataSource;
-import io.quorlite.jdbc.remote.Carrier;
 import io.quorlite.jdbc.remote.RemoteSession;
+import io.quorlite.jdbc.remote.SqlTransport;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.DatabaseUrl;
 import io.quorlite.jdbc.session.Session;
@@ -48,15 +48,15 @@ public final class Databases {
     private final String node;
     private final SystemRecords records;
     private final ClusterVersion version;
-    private final SuccessiveChanges changes;
+    private final SerialChanges changes;
     private final SqlDatabases open;
     private final AppliedBarriers barriers;
     private final ScheduledExecutorService timer;
-    private final SqlFiles files;
+    private final SqlExports files;
     private final BooleanSupplier leading;
     private final BooleanSupplier elected;
     private final BooleanSupplier replaceable;
-    private final Supplier<Carrier> leaders;
+    private final Supplier<SqlTransport> leaders;
 
     /**
      * @param node this member's name
@@ -66,21 +66,21 @@ public final class Databases {
      * @param elected whether this member is the leader right now; more expensive than {@code leading}
      * @param replaceable whether other members may have data that this member lost
      * @param leaders creates transports to the current leader, whose {@link LeaderSessions} opens sessions with
-     *     {@link #ofThisMember}
+     *     {@link #leaderSource}
      */
     Databases(
             String node,
             SystemRecords records,
             ClusterVersion version,
-            SuccessiveChanges changes,
+            SerialChanges changes,
             SqlDatabases open,
             AppliedBarriers barriers,
             ScheduledExecutorService timer,
-            SqlFiles files,
+            SqlExports files,
             BooleanSupplier leading,
             BooleanSupplier elected,
             BooleanSupplier replaceable,
-            Supplier<Carrier> leaders) {
+            Supplier<SqlTransport> leaders) {
         this.node = node;
         this.records = records;
         this.version = version;
@@ -143,8 +143,8 @@ public final class Databases {
                         named.name(),
                         database.bytes(),
                         open.lag(database),
-                        database.needsCopy(),
-                        database.lacksRoom()));
+                        database.needsSnapshot(),
+                        database.isPaused()));
             }
         }
         return all;
@@ -174,11 +174,12 @@ public final class Databases {
     }
 
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
-        return Refusals.translated(version.reaches(0, 2)
-                .thenCompose(reached -> reached ? changes.make(attempt) : CompletableFuture.failedFuture(early())));
+        return ExceptionMapper.translated(version.reaches(0, 2)
+                .thenCompose(
+                        reached -> reached ? changes.make(attempt) : CompletableFuture.failedFuture(notFinalized())));
     }
 
-    private static DatastoreException early() {
+    private static DatastoreException notFinalized() {
         return new DatastoreException(
                 Kind.MEMBERSHIP,
                 "SQL databases require cluster version 0.2 or later: upgrade every node, then run"
@@ -306,7 +307,7 @@ public final class Databases {
      * @param id the database's id in hex, as sent by {@link #session}; the name may have been reused for another
      *     database
      */
-    SessionSource ofThisMember(String id) throws SessionException {
+    SessionSource leaderSource(String id) throws SessionException {
         SqlDatabase known = open.get(Long.parseUnsignedLong(id, 16));
         if (known == null) { // the database may have just been created
             try {
@@ -316,7 +317,8 @@ public final class Databases {
                 throw new SessionException(Condition.CANCELLED, "interrupted");
             } catch (ExecutionException e) {
                 throw new SessionException(
-                        Condition.UNREACHABLE, String.valueOf(Refusals.of(e).getMessage()));
+                        Condition.UNREACHABLE,
+                        String.valueOf(ExceptionMapper.of(e).getMessage()));
             }
             known = open.get(Long.parseUnsignedLong(id, 16));
         }
@@ -386,11 +388,11 @@ public final class Databases {
         if (database == null) {
             throw new DatastoreException(Kind.KEY_NOT_FOUND, "there is no SQL database \"" + name + "\"");
         }
-        if (database.needsCopy()) {
-            requireLast(database);
+        if (database.needsSnapshot()) {
+            requireBestReplica(database);
         }
         if (what == Export.WHOLE) {
-            requireWhole(database);
+            requireUpToDate(database);
         }
         return database;
     }
@@ -401,14 +403,14 @@ public final class Databases {
             records.sync().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw mayLack("interrupted");
+            throw possiblyStale("interrupted");
         } catch (ExecutionException e) {
-            throw mayLack(String.valueOf(Refusals.of(e).getMessage()));
+            throw possiblyStale(String.valueOf(ExceptionMapper.of(e).getMessage()));
         }
     }
 
-    private void requireWhole(SqlDatabase database) {
-        if (database.needsCopy()) {
+    private void requireUpToDate(SqlDatabase database) {
+        if (database.needsSnapshot()) {
             throw new DatastoreException(
                     Kind.CORRUPT,
                     "this member's replica of the SQL database is incomplete, and no other member has more of its data");
@@ -416,11 +418,11 @@ public final class Databases {
         try {
             barrier(database).await();
         } catch (SqlFailure e) {
-            throw mayLack(e.getMessage());
+            throw possiblyStale(e.getMessage());
         }
     }
 
-    private static DatastoreException mayLack(String reason) {
+    private static DatastoreException possiblyStale(String reason) {
         return new DatastoreException(
                 Kind.NO_LEADER, "this member cannot confirm that it has the newest writes: " + reason);
     }
@@ -429,14 +431,14 @@ public final class Databases {
      * Allows the export of an incomplete replica only if no other member can have more data and the replica is not
      * empty.
      */
-    private void requireLast(SqlDatabase database) {
+    private void requireBestReplica(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {
             throw new DatastoreException(
                     Kind.CORRUPT,
                     "this member's replica of the SQL database is waiting for a snapshot; export from another member");
         }
-        if (database.rounds() == 0) {
-            Path damaged = database.damagedFile();
+        if (database.commitGroupCount() == 0) {
+            Path damaged = database.quarantineFile();
             throw new DatastoreException(
                     Kind.CORRUPT,
                     Files.exists(damaged)
@@ -460,7 +462,7 @@ public final class Databases {
             Thread.currentThread().interrupt();
             throw SqlFailure.cancelled();
         } catch (ExecutionException e) {
-            DatastoreException refusal = Refusals.of(e);
+            DatastoreException refusal = ExceptionMapper.of(e);
             boolean passing = switch (refusal.kind()) {
                 case LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
                 default -> false;

@@ -49,7 +49,7 @@ import java.util.function.Supplier;
  */
 public final class Datastore implements AutoCloseable {
     /** The timeout for the members' responses in {@link #finalizeUpgrade}. A running member needs a fraction of it. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration FINALIZE_TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberNode node;
     private final StoreClient own;
@@ -114,11 +114,11 @@ public final class Datastore implements AutoCloseable {
 
     /** Opens a member with a custom replication implementation, for tests. */
     static Datastore open(DatastoreConfig config, ReplicationFactory replication) throws IOException {
-        return open(config, replication, Surroundings.REAL);
+        return open(config, replication, MemberEnvironment.REAL);
     }
 
     /** Opens a member with a custom environment (clock, threads, storage), for simulations. */
-    static Datastore open(DatastoreConfig config, ReplicationFactory replication, Surroundings surroundings)
+    static Datastore open(DatastoreConfig config, ReplicationFactory replication, MemberEnvironment surroundings)
             throws IOException {
         return new Datastore(MemberNode.open(config, replication, surroundings));
     }
@@ -252,7 +252,7 @@ public final class Datastore implements AutoCloseable {
      * that it runs this release.
      */
     public CompletableFuture<Void> finalizeUpgrade() {
-        return Refusals.translated(node.versionKeeper().raise(ANSWER_MAX));
+        return ExceptionMapper.translated(node.versionKeeper().raise(FINALIZE_TIMEOUT));
     }
 
     /** Returns the latest revision applied on this member. */
@@ -503,7 +503,7 @@ public final class Datastore implements AutoCloseable {
      * member is not the leader or the target is unreachable.
      */
     public CompletableFuture<Void> transferLeadership(long memberId) {
-        return Refusals.translated(node.replication().transferLeadership(memberId));
+        return ExceptionMapper.translated(node.replication().transferLeadership(memberId));
     }
 
     /**

@@ -17,7 +17,7 @@ public final class DatastoreCounts {
 
     /** Returns the number of live keys, or 0 while a snapshot is being installed. */
     public long keys() {
-        return node.state().countAtOnce(KeyRange.all());
+        return node.state().tryCount(KeyRange.all());
     }
 
     /**
@@ -111,12 +111,12 @@ public final class DatastoreCounts {
 
     /** Returns whether a defragmentation is in progress. */
     public boolean isDefragmenting() {
-        return node.defragmentation().isUnderWay();
+        return node.defragmentation().isRunning();
     }
 
     /** Returns whether this member's data is known to be corrupt and has not been repaired yet. */
     public boolean isDamaged() {
-        return node.integrity().isDamaged();
+        return node.integrity().isCorrupt();
     }
 
     /** Returns how many times this member's corrupt key-value database was replaced by the leader's snapshot. */

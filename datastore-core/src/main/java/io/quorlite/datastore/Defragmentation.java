@@ -36,7 +36,7 @@ final class Defragmentation {
      * The WAL size at which defragmentation pauses. During a long read, such as a backup, all moved pages accumulate in
      * the WAL. Ordinary writes alone stay below this size.
      */
-    private static final long LOG_BYTES_MAX = 64L << 20;
+    private static final long WAL_BYTES_MAX = 64L << 20;
 
     /** The lowest bucket boundary of the duration histogram. The buckets match etcd's. */
     private static final long BOUND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
@@ -50,7 +50,7 @@ final class Defragmentation {
     private final ScheduledExecutorService maintenance;
     private final Consumer<Throwable> fatal;
     private final Histogram durations = Histogram.doubling(BOUND_NANOS_MIN, BOUNDS);
-    private @Nullable Round underWay; // guarded by this
+    private @Nullable Run currentRun; // guarded by this
 
     Defragmentation(
             StoreState state,
@@ -69,26 +69,26 @@ final class Defragmentation {
      * @param longest the time after which to stop, even if more space could be reclaimed
      */
     CompletableFuture<DefragmentResult> start(Duration longest) {
-        Round round;
+        Run round;
         synchronized (this) {
-            if (underWay != null) {
-                return underWay.result.copy();
+            if (currentRun != null) {
+                return currentRun.result.copy();
             }
-            round = new Round(longest.toNanos());
-            underWay = round;
+            round = new Run(longest.toNanos());
+            currentRun = round;
         }
         round.schedule(0);
         return round.result.copy();
     }
 
     synchronized void stop(DatastoreException reason) {
-        if (underWay != null) {
-            underWay.result.completeExceptionally(reason);
+        if (currentRun != null) {
+            currentRun.result.completeExceptionally(reason);
         }
     }
 
-    synchronized boolean isUnderWay() {
-        return underWay != null;
+    synchronized boolean isRunning() {
+        return currentRun != null;
     }
 
     /** Returns the histogram of run durations. */
@@ -97,11 +97,11 @@ final class Defragmentation {
     }
 
     private synchronized void ended() {
-        underWay = null;
+        currentRun = null;
     }
 
     /** One defragmentation run, consisting of many slices. */
-    private final class Round {
+    private final class Run {
         private final CompletableFuture<DefragmentResult> result = new CompletableFuture<>();
         private final long longestNanos;
         private final long startNanos = System.nanoTime();
@@ -109,7 +109,7 @@ final class Defragmentation {
         private boolean packed;
         private long revisionSeen;
 
-        Round(long longestNanos) {
+        Run(long longestNanos) {
             this.longestNanos = longestNanos;
         }
 
@@ -117,7 +117,7 @@ final class Defragmentation {
             try {
                 maintenance.schedule(this::step, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                fail(Refusals.stopped());
+                fail(ExceptionMapper.stopped());
             }
         }
 
@@ -131,7 +131,7 @@ final class Defragmentation {
                     finish(timeIsOver);
                     return;
                 }
-                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > LOG_BYTES_MAX && !cutLog()) {
+                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > WAL_BYTES_MAX && !cutLog()) {
                     schedule(READER_WAIT_NANOS);
                     return;
                 }
@@ -144,10 +144,10 @@ final class Defragmentation {
             } catch (DatastoreException stopped) {
                 fail(stopped);
             } catch (IOException e) {
-                fail(Refusals.stopped());
+                fail(ExceptionMapper.stopped());
                 fatal.accept(new UncheckedIOException("defragmentation failed", e));
             } catch (RuntimeException | Error e) {
-                fail(Refusals.stopped());
+                fail(ExceptionMapper.stopped());
                 fatal.accept(e);
             }
         }
@@ -159,7 +159,7 @@ final class Defragmentation {
         private boolean cutLog() throws IOException {
             state.persist(); // sync first, so that little is left to sync under the write lock
             boolean[] cut = new boolean[1];
-            state.write((store, machine) -> cut[0] = store.giveLogBack());
+            state.write((store, machine) -> cut[0] = store.releaseWal());
             return cut[0];
         }
 
@@ -204,7 +204,7 @@ final class Defragmentation {
         public void write(Store store, KvStateMachine machine) {
             long start = System.nanoTime(); // measured here to exclude the wait for the write lock
             waits = store.isCompactionPending(); // do not move rows that compaction will delete
-            done = !waits && store.packSlice(rows);
+            done = !waits && store.defragmentSlice(rows);
             nanos = System.nanoTime() - start;
             revision = store.position().revision();
         }

@@ -21,14 +21,14 @@ final class GroupMembers implements ClusterMembers {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Replication replication;
-    private final Attempts attempts;
+    private final LeaderRetries attempts;
     private final RoleView view;
     private final FormerMembers former;
 
     /**
      * @param attempts the retrier, whose timeout must be {@link #TIMEOUT}
      */
-    GroupMembers(Replication replication, Attempts attempts, RoleView view, FormerMembers former) {
+    GroupMembers(Replication replication, LeaderRetries attempts, RoleView view, FormerMembers former) {
         this.replication = replication;
         this.attempts = attempts;
         this.view = view;
@@ -52,7 +52,7 @@ final class GroupMembers implements ClusterMembers {
 
     @Override
     public void clearWithMember(MemberBelongings belongings) {
-        former.with(belongings);
+        former.addCleanup(belongings);
     }
 
     @Override

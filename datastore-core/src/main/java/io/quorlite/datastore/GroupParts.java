@@ -20,14 +20,14 @@ import java.util.function.Supplier;
  * @param attempts retries membership changes
  */
 record GroupParts(
-        Attempts attempts,
+        LeaderRetries attempts,
         RoleView roleView,
         RoleKeeper roleKeeper,
         Handover handover,
         FormerMembers former,
         GroupMembers membership,
         ExpectedMembers expected,
-        OrderedChanges changes,
+        MembershipRequestHandler changes,
         MemberOrders orders) {
     /**
      * @param terminated supplies a future that completes when the member has terminated
@@ -42,14 +42,14 @@ record GroupParts(
             ScheduledExecutorService timer,
             LongSupplier nanoClock,
             Supplier<CompletableFuture<Void>> terminated) {
-        Attempts attempts = new Attempts(GroupMembers.TIMEOUT.toNanos(), nanoClock);
+        LeaderRetries attempts = new LeaderRetries(GroupMembers.TIMEOUT.toNanos(), nanoClock);
         MemberRecords attributes = new MemberRecords(records);
         RoleView roleView =
                 new RoleView(replication, attributes, config.electionTimeout().toMillis());
         FormerMembers former = new FormerMembers(replication, records, timer);
-        former.with(health.fullDisks());
-        former.with(health.alarms());
-        former.with(versionKeeper);
+        former.addCleanup(health.fullDisks());
+        former.addCleanup(health.alarms());
+        former.addCleanup(versionKeeper);
         GroupMembers membership = new GroupMembers(replication, attempts, roleView, former);
         RoleKeeper roleKeeper = new RoleKeeper(
                 config.name(),
@@ -58,7 +58,7 @@ record GroupParts(
                 attributes,
                 records,
                 config.roleTargets(),
-                failure -> Refusals.of(failure).kind() == DatastoreException.Kind.OVERLOADED,
+                failure -> ExceptionMapper.of(failure).kind() == DatastoreException.Kind.OVERLOADED,
                 timer,
                 nanoClock);
         ExpectedMembers expected = new ExpectedMembers(
@@ -77,7 +77,7 @@ record GroupParts(
                 former,
                 membership,
                 expected,
-                new OrderedChanges(replication, membership, attributes, nanoClock),
+                new MembershipRequestHandler(replication, membership, attributes, nanoClock),
                 new MemberOrders(
                         replication,
                         records,
@@ -90,14 +90,14 @@ record GroupParts(
 
     void tick(boolean leaderKnown) {
         if (leaderKnown) {
-            handover.settle();
+            handover.clearStopping();
         }
         attempts.tick();
         changes.tick();
     }
 
-    void look() {
-        roleKeeper.look();
+    void poll() {
+        roleKeeper.poll();
         former.tick();
         expected.tick();
     }

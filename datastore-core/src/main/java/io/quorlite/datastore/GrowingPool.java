@@ -23,12 +23,12 @@ final class GrowingPool extends ThreadPoolExecutor {
                 threadsMax,
                 idle.toNanos(),
                 TimeUnit.NANOSECONDS,
-                new ToIdleThreads(),
+                new HandoffQueue(),
                 threads,
-                (task, pool) -> haveWait(task, pool, waitingMax));
+                (task, pool) -> enqueue(task, pool, waitingMax));
     }
 
-    private static void haveWait(Runnable task, ThreadPoolExecutor pool, int waitingMax) {
+    private static void enqueue(Runnable task, ThreadPoolExecutor pool, int waitingMax) {
         if (pool.getQueue().size() >= waitingMax) {
             throw new RejectedExecutionException(
                     "the thread pool's queue is full: " + waitingMax + " tasks are waiting");
@@ -46,7 +46,7 @@ final class GrowingPool extends ThreadPoolExecutor {
      * A queue whose {@code offer} succeeds only if an idle thread takes the task immediately, so the pool otherwise
      * starts a thread.
      */
-    private static final class ToIdleThreads extends LinkedTransferQueue<Runnable> {
+    private static final class HandoffQueue extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1;
 
         @Override

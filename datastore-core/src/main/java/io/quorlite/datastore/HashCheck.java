@@ -1,10 +1,10 @@
 package io.quorlite.datastore;
 
 import io.quorlite.directory.MemberIdentity;
-import io.quorlite.integrity.Comparison;
+import io.quorlite.integrity.HashComparison;
 import io.quorlite.integrity.HashTrail;
+import io.quorlite.integrity.HashVerdict;
 import io.quorlite.integrity.Hashes;
-import io.quorlite.integrity.Verdict;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
@@ -30,7 +30,7 @@ final class HashCheck {
      * The number of consecutive checks for which a difference must persist, because a member may be in the middle of a
      * restore.
      */
-    static final int LOOKS = 3;
+    static final int CONFIRMING_CHECKS = 3;
 
     private static final Logger log = LoggerFactory.getLogger(HashCheck.class);
 
@@ -39,8 +39,9 @@ final class HashCheck {
     private final Alarms alarms;
     private final HashTrail trail;
     private final Runnable outvoted;
-    private final TreeMap<Long, Hashes> told = new TreeMap<>(); // by member, since becoming leader; guarded by itself
-    private volatile int looks; // consecutive checks that found a difference; written by the timer
+    private final TreeMap<Long, Hashes> reportedHashes =
+            new TreeMap<>(); // by member, since becoming leader; guarded by itself
+    private volatile int differingChecks; // consecutive checks that found a difference; written by the timer
 
     /**
      * @param trail the hashes of the entries that this member applied
@@ -63,42 +64,42 @@ final class HashCheck {
             return;
         }
         if (replication.status().isLeader()) {
-            look();
+            checkAsLeader();
             return;
         }
-        looks = 0;
-        synchronized (told) {
-            told.clear(); // the hashes may be stale by the time this member leads again
+        differingChecks = 0;
+        synchronized (reportedHashes) {
+            reportedHashes.clear(); // the hashes may be stale by the time this member leads again
         }
-        long life = trail.life(); // read first: the response applies to the current database only
-        var unused = ask().thenAccept(answer -> heed(answer, life));
+        long life = trail.generation(); // read first: the response applies to the current database only
+        var unused = ask().thenAccept(answer -> handleResponse(answer, life));
     }
 
-    private void heed(HashQuestion.Answer answer, long life) {
+    private void handleResponse(HashRequest.Response answer, long life) {
         if (!answer.outvoted()) {
             if (answer.same().contains(replication.status().memberId())) {
                 trail.compared(life, answer.same());
             }
-        } else if (trail.silence(life)) {
+        } else if (trail.markDiverged(life)) {
             outvoted.run();
         }
     }
 
     /** Sends this member's hashes to the leader and completes with its verdict. Fails if there is no leader. */
-    CompletableFuture<HashQuestion.Answer> ask() {
+    CompletableFuture<HashRequest.Response> ask() {
         long self = replication.status().memberId();
         return replication
-                .askLeader(new HashQuestion(self, trail.hashes()).encode())
-                .thenApply(HashQuestion.Answer::decode);
+                .askLeader(new HashRequest(self, trail.hashes()).encode())
+                .thenApply(HashRequest.Response::decode);
     }
 
     /** Handles a follower's hash report on the leader and returns the encoded response. */
-    byte[] answer(HashQuestion question) {
+    byte[] answer(HashRequest question) {
         if (!replication.status().isLeader()) {
-            return HashQuestion.notLeading();
+            return HashRequest.notLeader();
         }
-        synchronized (told) {
-            told.put(question.memberId(), question.hashes());
+        synchronized (reportedHashes) {
+            reportedHashes.put(question.memberId(), question.hashes());
         }
         return judge(question.memberId(), comparison()).encode();
     }
@@ -108,22 +109,22 @@ final class HashCheck {
      * {@code DIFFERENT} while a difference found by any leader is unresolved, or if this member diverged and no longer
      * reports hashes.
      */
-    Verdict verdict() {
+    HashVerdict verdict() {
         return verdict(comparison());
     }
 
-    private Verdict verdict(Comparison now) {
-        return trail.isSilent() || !alarms.differences().isEmpty()
-                ? Verdict.DIFFERENT
+    private HashVerdict verdict(HashComparison now) {
+        return trail.isDiverged() || !alarms.differences().isEmpty()
+                ? HashVerdict.DIFFERENT
                 : now.verdict(alarms.corruptMembers());
     }
 
-    private HashQuestion.Answer judge(long member, Comparison now) {
-        boolean wrong = looks >= LOOKS && now.outvoted().containsKey(member);
-        return new HashQuestion.Answer(verdict(now), wrong, now.same());
+    private HashRequest.Response judge(long member, HashComparison now) {
+        boolean wrong = differingChecks >= CONFIRMING_CHECKS && now.diverged().containsKey(member);
+        return new HashRequest.Response(verdict(now), wrong, now.membersWithEqualContent());
     }
 
-    private Comparison comparison() {
+    private HashComparison comparison() {
         Set<Long> voters = new TreeSet<>();
         Set<Long> members = new TreeSet<>();
         for (Member each : replication.members()) {
@@ -133,35 +134,35 @@ final class HashCheck {
             }
         }
         long self = replication.status().memberId();
-        synchronized (told) {
-            told.put(self, trail.hashes());
-            told.keySet().retainAll(members);
-            return new Comparison(self, told, voters);
+        synchronized (reportedHashes) {
+            reportedHashes.put(self, trail.hashes());
+            reportedHashes.keySet().retainAll(members);
+            return new HashComparison(self, reportedHashes, voters);
         }
     }
 
-    private void look() {
-        long life = trail.life();
-        Comparison now = comparison();
-        SortedMap<Long, Long> wrong = now.outvoted();
-        SortedMap<Long, Long> different = now.different();
-        int seen = different.isEmpty() && wrong.isEmpty() ? 0 : looks + 1;
-        looks = seen;
-        if (seen == LOOKS) {
+    private void checkAsLeader() {
+        long life = trail.generation();
+        HashComparison now = comparison();
+        SortedMap<Long, Long> wrong = now.diverged();
+        SortedMap<Long, Long> different = now.undecided();
+        int seen = different.isEmpty() && wrong.isEmpty() ? 0 : differingChecks + 1;
+        differingChecks = seen;
+        if (seen == CONFIRMING_CHECKS) {
             wrong.forEach((member, place) -> log.error(
                     "{} has diverged from the majority of members at or before log index {}: it will stop"
                             + " serving and be rebuilt from the leader's snapshot",
                     name(member),
                     place));
         }
-        if (seen >= LOOKS) {
+        if (seen >= CONFIRMING_CHECKS) {
             raise(different, now);
         }
         endAlarms(different, now);
-        heed(judge(now.leader(), now), life);
+        handleResponse(judge(now.leader(), now), life);
     }
 
-    private void raise(SortedMap<Long, Long> different, Comparison now) {
+    private void raise(SortedMap<Long, Long> different, HashComparison now) {
         SortedMap<Long, Long> raised = alarms.differences();
         different.forEach((member, place) -> {
             if (!raised.containsKey(member)) {
@@ -170,7 +171,7 @@ final class HashCheck {
         });
     }
 
-    private void endAlarms(SortedMap<Long, Long> different, Comparison now) {
+    private void endAlarms(SortedMap<Long, Long> different, HashComparison now) {
         SortedMap<Long, Long> raised = alarms.differences();
         boolean othersNamed = !different.isEmpty() && raised.keySet().containsAll(different.keySet());
         raised.forEach((member, place) -> {
@@ -185,7 +186,7 @@ final class HashCheck {
         });
     }
 
-    private void raise(long member, long place, Comparison now) {
+    private void raise(long member, long place, HashComparison now) {
         log.error(
                 "{} has diverged from another member at or before log index {}, and {} of {} voters match"
                         + " its data: all writes are rejected. Start all members, then remove the diverged member"
@@ -193,7 +194,7 @@ final class HashCheck {
                         + " others received their data from each other in a snapshot",
                 name(member),
                 place,
-                now.alike(member, place),
+                now.agreeingVoters(member, place),
                 now.voters().size());
         var unused = alarms.raiseDifference(member, place);
     }

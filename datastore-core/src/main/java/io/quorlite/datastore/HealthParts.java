@@ -8,8 +8,8 @@ import io.quorlite.members.Alarm;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.FullDisks;
 import io.quorlite.replication.Replication;
-import io.quorlite.sql.LogRoom;
-import io.quorlite.sql.WriteRefusal;
+import io.quorlite.sql.ApplySpace;
+import io.quorlite.sql.WriteRejection;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,8 +25,8 @@ record HealthParts(
         IndexQuota index,
         DiskSpace disk,
         FullDisks fullDisks,
-        DamagedRows damagedRows,
-        OwnAlarms own,
+        CorruptRows damagedRows,
+        LocalAlarms own,
         Alarms alarms) {
     /** The suffix for the name of an alarm that does not clear automatically. */
     private static final String RAISED = " until disarmed";
@@ -55,12 +55,13 @@ record HealthParts(
                 full -> spareDisk(full, state, replication, failure));
         FullDisks fullDisks =
                 new FullDisks(replication, records, () -> disk.status().isFull());
-        DamagedRows damagedRows = new DamagedRows(config.name());
-        OwnAlarms own = new OwnAlarms(state, quota, index, disk, fullDisks, damagedRows, failure);
-        Alarms alarms = new Alarms(replication, records, own::types, index::tightHeapBytes); records.listen(alarms::changed);
-Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
-records.listen(limitIndex);
-limitIndex.run();
+        CorruptRows damagedRows = new CorruptRows(config.name());
+        LocalAlarms own = new LocalAlarms(state, quota, index, disk, fullDisks, damagedRows, failure);
+        Alarms alarms = new Alarms(replication, records, own::types, index::tightHeapBytes);
+        records.listen(alarms::changed);
+        Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
+        records.listen(limitIndex);
+        limitIndex.run();
         return new HealthParts(quota, index, disk, fullDisks, damagedRows, own, alarms);
     }
 
@@ -89,26 +90,26 @@ limitIndex.run();
      * Returns the error for a write of {@code growth} bytes if disk space is too low, regardless of quotas; otherwise
      * null.
      */
-    @Nullable DatastoreException roomRefusal(long growth) {
-        if (growth > 0 && fullDisks.isMajority()) {
+    @Nullable DatastoreException diskSpaceError(long growth) {
+        if (growth > 0 && fullDisks.isQuorumFull()) {
             return new DatastoreException(
                     Kind.NO_SPACE, "so many members have full disks that no quorum with free disk space remains");
         }
-        String noRoom = disk.refusal(growth);
+        String noRoom = disk.rejectionReason(growth);
         return noRoom == null ? null : new DatastoreException(Kind.NO_SPACE, noRoom);
     }
 
     /** Returns the view of free disk space that SQL databases use when they apply log entries. */
-    LogRoom logRoom() {
-        return new LogRoom() {
+    ApplySpace applySpace() {
+        return new ApplySpace() {
             @Override
             public long freeBytes() {
                 return disk.freeBytes();
             }
 
             @Override
-            public boolean isSpent() {
-                return disk.isSpent();
+            public boolean isExhausted() {
+                return disk.isExhausted();
             }
         };
     }
@@ -117,21 +118,22 @@ limitIndex.run();
      * Returns the reason (an alarm or low disk space, not the quota) why SQL writes are rejected, or null if they are
      * allowed.
      */
-    @Nullable WriteRefusal sqlRefusal() {
+    @Nullable WriteRejection sqlRefusal() {
         if (alarms.isRaised(Alarm.Type.CORRUPT)) {
-            return new WriteRefusal("the CORRUPT alarm is raised: all writes are rejected until it is disarmed", true);
+            return new WriteRejection(
+                    "the CORRUPT alarm is raised: all writes are rejected until it is disarmed", true);
         }
         if (alarms.isRaised(Alarm.Type.NOSPACE)) {
-            return new WriteRefusal(
+            return new WriteRejection(
                     "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed", false);
         }
-        DatastoreException refusal = roomRefusal(SQL_GROWTH);
-        return refusal == null ? null : new WriteRefusal(String.valueOf(refusal.getMessage()), false);
+        DatastoreException refusal = diskSpaceError(SQL_GROWTH);
+        return refusal == null ? null : new WriteRejection(String.valueOf(refusal.getMessage()), false);
     }
 
     /** Returns all active alarms as text for the member's status. */
-    List<String> words() {
-        List<String> words = own.words();
+    List<String> alarmTexts() {
+        List<String> words = own.texts();
         for (Alarm.Type type : Alarm.Type.values()) {
             if (alarms.isRaised(type)) {
                 words.add(type + RAISED);

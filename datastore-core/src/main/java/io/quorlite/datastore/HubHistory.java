@@ -70,7 +70,7 @@ final class HubHistory implements WatchHistory {
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
             if (Integrity.isInconclusive(e)) {
-                throw Refusals.ofRead(e);
+                throw ExceptionMapper.ofRead(e);
             }
             throw e;
         }

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
-import java.util.OptionalLong;
 
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +20,12 @@ final class IndexQuota {
     private final Quota quota;
     private final AtomicLong proposedBytes = new AtomicLong();
     private volatile HeapLimits smallestHeap;
-private boolean warned; // used only by the timer
+    private boolean warned; // used only by the timer
 
     IndexQuota(String name, HeapLimits heap, LongSupplier usedBytes) {
         this.name = name;
-        this.heap = heap; this.smallestHeap = heap;
+        this.heap = heap;
+        this.smallestHeap = heap;
         this.usedBytes = usedBytes;
         this.quota = new Quota(heap.indexBytes());
     }
@@ -34,15 +35,17 @@ private boolean warned; // used only by the timer
     }
 
     /** Returns this member's heap size if its key index is near the limit, and 0 otherwise. */
-long tightHeapBytes() { return status().isNearLimit() ? heap.heapBytes() : 0; }
+    long tightHeapBytes() {
+        return status().isNearLimit() ? heap.heapBytes() : 0;
+    }
 
-/** Applies the limit of another member's heap, if that heap is smaller than this member's. */
-void limitTo(OptionalLong otherHeapBytes) {
-smallestHeap = new HeapLimits(Math.min(heap.heapBytes(), otherHeapBytes.orElse(Long.MAX_VALUE)));
-quota.set(smallestHeap.indexBytes());
-}
+    /** Applies the limit of another member's heap, if that heap is smaller than this member's. */
+    void limitTo(OptionalLong otherHeapBytes) {
+        smallestHeap = new HeapLimits(Math.min(heap.heapBytes(), otherHeapBytes.orElse(Long.MAX_VALUE)));
+        quota.set(smallestHeap.indexBytes());
+    }
 
-IndexMemory status() {
+    IndexMemory status() {
         return new IndexMemory(usedBytes.getAsLong(), heap.heapBytes());
     }
 
@@ -60,7 +63,7 @@ IndexMemory status() {
         if (fullyCompacted && used + proposedBytes.get() + growth < smallestHeap.loadableIndexBytes()) {
             return null;
         }
-        if (!quota.takes(used, growth)) {
+        if (!quota.admits(used, growth)) {
             return new DatastoreException(DatastoreException.Kind.NO_SPACE, advice(used));
         }
         return used + proposedBytes.get() + growth < quota.bytes()
@@ -80,7 +83,7 @@ IndexMemory status() {
     }
 
     boolean isUsedUp() {
-        return quota.isUsedUp(usedBytes.getAsLong());
+        return quota.isExhausted(usedBytes.getAsLong());
     }
 
     /** Logs a warning when the index comes near its limit. */
@@ -94,7 +97,9 @@ IndexMemory status() {
 
     private String advice(long used) {
         return "the key index uses " + used + " bytes of the heap, and writes that grow it are rejected at "
-                + quota.bytes() + " bytes" + (smallestHeap.equals(heap) ? "" : ", the limit of another member with a smaller heap") + "; delete keys, compact, write one key and compact again, or restart each member"
+                + quota.bytes() + " bytes"
+                + (smallestHeap.equals(heap) ? "" : ", the limit of another member with a smaller heap")
+                + "; delete keys, compact, write one key and compact again, or restart each member"
                 + " with a heap of " + HeapLimits.heapFor(used) + " or more";
     }
 }

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.directory.OutvotedMark;
+import io.quorlite.directory.DivergedMarker;
 import io.quorlite.history.StorePosition;
 import io.quorlite.integrity.HashTrail;
 import io.quorlite.members.Alarms;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Coordinates the detection and repair of corruption on this member. {@link Scrub} finds corrupt rows, and
  * {@link HashCheck} finds divergence from other members. {@link Rebuild} repairs either from a peer's snapshot; in a
- * single-node cluster, {@link DamagedRows} reports the lost rows instead. Thread-safe.
+ * single-node cluster, {@link CorruptRows} reports the lost rows instead. Thread-safe.
  */
 final class Integrity implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Integrity.class);
@@ -28,7 +28,7 @@ final class Integrity implements AutoCloseable {
     private final StoreState state;
     private final Replication replication;
     private final HashTrail trail = new HashTrail();
-    private final DamagedRows damagedRows;
+    private final CorruptRows damagedRows;
     private final Executor maintenance;
     private final NodeFailure failure;
     private final Rebuild rebuild;
@@ -39,12 +39,12 @@ final class Integrity implements AutoCloseable {
     Integrity(
             String name,
             StoreState state,
-            StoreCopies copies,
+            StoreSnapshots copies,
             AppliedIndex applied,
             Replication replication,
             ClusterVersion version,
             Alarms alarms,
-            DamagedRows damagedRows,
+            CorruptRows damagedRows,
             Rebuild.Service service,
             NodeThreads threads,
             LongSupplier nanoClock,
@@ -70,10 +70,10 @@ final class Integrity implements AutoCloseable {
         this.scrub = new Scrub(state, maintenance, this::checkFailed);
         this.fullCheck = new IntegrityCheck(name, state::checkIntegrity, threads::hashes, nanoClock, this::checkFailed);
         replaced();
-        if (state.isDamaged() && state.outvoted().isSet()) {
-            trail.silence(trail.life());
+        if (state.isCorrupt() && state.outvoted().isSet()) {
+            trail.markDiverged(trail.generation());
         }
-        failure.mendedBy(rebuild::begin);
+        failure.setRepairHandler(rebuild::begin);
     }
 
     private void outvoted() {
@@ -89,7 +89,7 @@ final class Integrity implements AutoCloseable {
      * replacement.
      */
     void replaceOutvoted() {
-        if (state.outOfService() != null || !trail.isSilent()) {
+        if (state.outOfService() != null || !trail.isDiverged()) {
             return; // already replaced, or being replaced
         }
         try {
@@ -100,10 +100,10 @@ final class Integrity implements AutoCloseable {
                             + " diverged data until the hash check detects it again",
                     e);
         }
-        failure.accept(OutvotedMark.damage());
+        failure.accept(DivergedMarker.exception());
     }
 
-    private CompletableFuture<HashQuestion.Answer> ask() {
+    private CompletableFuture<HashRequest.Response> ask() {
         return check.ask();
     }
 
@@ -121,7 +121,7 @@ final class Integrity implements AutoCloseable {
     }
 
     /** Returns whether there is known corruption that has not been repaired. */
-    boolean isDamaged() {
+    boolean isCorrupt() {
         return state.outOfService() != null || damagedRows.any();
     }
 
@@ -138,8 +138,8 @@ final class Integrity implements AutoCloseable {
     }
 
     /** Blocks until the database has been replaced, if it was found corrupt at startup; see {@link Rebuild#await}. */
-    void awaitSound() throws IOException {
-        CorruptDatabaseException damage = state.damageAtStart();
+    void awaitIntact() throws IOException {
+        CorruptDatabaseException damage = state.corruptionAtStart();
         if (damage != null) {
             rebuild.await(damage);
         }
@@ -149,7 +149,7 @@ final class Integrity implements AutoCloseable {
      * Starts a rebuild if {@code thrown} reports corruption. Returns true if a rebuild handles the error, so the member
      * need not stop.
      */
-    boolean isMended(RuntimeException thrown) {
+    boolean tryRepair(RuntimeException thrown) {
         return thrown instanceof CorruptDatabaseException damage
                 ? rebuild.begin(damage)
                 : thrown == state.outOfService();
@@ -171,7 +171,7 @@ final class Integrity implements AutoCloseable {
     }
 
     private void checkFailed(Throwable thrown) {
-        if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException damage && damagedRows.isBearable(damage))) {
+        if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException damage && damagedRows.isTolerable(damage))) {
             failure.accept(thrown);
         }
     }

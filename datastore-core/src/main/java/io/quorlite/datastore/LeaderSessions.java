@@ -34,9 +34,9 @@ final class LeaderSessions implements AutoCloseable {
         this.host = new SessionHost(databases, HostLimits.ofThisProcess());
     }
 
-    CompletableFuture<byte[]> answer(SqlQuestion question) {
+    CompletableFuture<byte[]> answer(ForwardedSqlRequest question) {
         return members.computeIfAbsent(question.memberId(), id -> host.connect())
-                .answer(question.message());
+                .handle(question.message());
     }
 
     /**
@@ -47,7 +47,7 @@ final class LeaderSessions implements AutoCloseable {
         if (members.isEmpty()) {
             return;
         }
-        host.look();
+        host.closeIdleSessions();
         if (!replication.status().isLeader()) { // clients now use the new leader
             members.keySet().forEach(this::end);
             return;

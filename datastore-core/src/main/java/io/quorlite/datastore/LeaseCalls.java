@@ -2,7 +2,7 @@ package io.quorlite.datastore;
 
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
-import io.quorlite.auth.RequestRights;
+import io.quorlite.auth.RequestAuthorizer;
 import io.quorlite.auth.Rights;
 import io.quorlite.lease.Lease;
 import io.quorlite.lease.LeaseTable;
@@ -21,14 +21,14 @@ import java.util.function.Supplier;
  */
 final class LeaseCalls {
     private final Replication replication;
-    private final Attempts attempts;
+    private final LeaderRetries attempts;
     private final AppliedBarriers barriers;
     private final Supplier<LeaseTable> table;
     private final Supplier<AuthState> auth;
 
     LeaseCalls(
             Replication replication,
-            Attempts attempts,
+            LeaderRetries attempts,
             AppliedBarriers barriers,
             Supplier<LeaseTable> table,
             Supplier<AuthState> auth) {
@@ -41,16 +41,16 @@ final class LeaseCalls {
 
     /** Renews a lease. Completes with its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(long leaseId, Caller caller) {
-        return allowed(caller, rights -> RequestRights.requireLease(rights, leaseId, table.get()))
-                .thenCompose(allowed ->
-                        ask(new LeaderQuestion(LeaderQuestion.Kind.RENEW, leaseId), LeaderQuestion::decodeTtl));
+        return allowed(caller, rights -> RequestAuthorizer.requireLease(rights, leaseId, table.get()))
+                .thenCompose(
+                        allowed -> ask(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
     }
 
     /** Completes if {@code caller} passes the permission check {@code need}, and fails otherwise. */
     private CompletableFuture<Void> allowed(Caller caller, Consumer<Rights> need) {
         return auth.get().rights(caller).isRoot()
                 ? CompletableFuture.completedFuture(null)
-                : Refusals.translated(barriers.pass().thenAccept(passed -> need.accept(rights(caller))));
+                : ExceptionMapper.translated(barriers.pass().thenAccept(passed -> need.accept(rights(caller))));
     }
 
     private Rights rights(Caller caller) {
@@ -65,10 +65,10 @@ final class LeaseCalls {
         if (!keys) {
             return allowed(caller, Rights::requireUser).thenCompose(allowed -> timeToLive(leaseId));
         }
-        return Refusals.translated(barriers.pass().thenCompose(passed -> {
+        return ExceptionMapper.translated(barriers.pass().thenCompose(passed -> {
             // read once, to return exactly the keys that were authorized
             List<Bytes> attached = table.get().keysOf(leaseId);
-            RequestRights.requireKeys(rights(caller), attached);
+            RequestAuthorizer.requireKeys(rights(caller), attached);
             return timeToLive(leaseId)
                     .thenApply(status -> status.remainingSeconds() < 0
                             ? status
@@ -79,30 +79,30 @@ final class LeaseCalls {
 
     private CompletableFuture<LeaseStatus> timeToLive(long leaseId) {
         return ask(
-                new LeaderQuestion(LeaderQuestion.Kind.TIME_TO_LIVE, leaseId),
-                answer -> LeaderQuestion.decodeStatus(leaseId, answer));
+                new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE, leaseId),
+                answer -> LeaseRequest.decodeStatus(leaseId, answer));
     }
 
     /** Returns the sorted ids of all leases, read locally after a read barrier. */
     CompletableFuture<List<Long>> all(Caller caller) {
-        return Refusals.translated(barriers.pass().thenApply(passed -> {
+        return ExceptionMapper.translated(barriers.pass().thenApply(passed -> {
             LeaseTable leases = table.get();
             List<Long> ids = leases.all().stream().map(Lease::id).toList();
             Rights rights = rights(caller);
             rights.requireUser();
             if (!rights.isRoot()) {
-                ids.forEach(id -> RequestRights.requireKeys(rights, leases.keysOf(id)));
+                ids.forEach(id -> RequestAuthorizer.requireKeys(rights, leases.keysOf(id)));
             }
             return ids;
         }));
     }
 
-    private <T> CompletableFuture<T> ask(LeaderQuestion question, Function<byte[], T> decode) {
+    private <T> CompletableFuture<T> ask(LeaseRequest question, Function<byte[], T> decode) {
         byte[] encoded = question.encode();
         return attempts.call(() -> replication
                 .askLeader(encoded)
-                .thenCompose(answer -> LeaderQuestion.isAnswered(answer)
+                .thenCompose(answer -> LeaseRequest.isAnswered(answer)
                         ? CompletableFuture.completedFuture(decode.apply(answer))
-                        : CompletableFuture.failedFuture(Attempts.notLeading())));
+                        : CompletableFuture.failedFuture(LeaderRetries.notLeader())));
     }
 }

@@ -41,7 +41,7 @@ final class LeaseKeeper {
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     /** The pending revocations of leases that a renewal found expired, by lease id. */
-    private final Map<Long, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Void>> pendingRevocations = new ConcurrentHashMap<>();
 
     private final LongAdder renewed = new LongAdder();
     private final LongAdder expired = new LongAdder();
@@ -74,7 +74,7 @@ final class LeaseKeeper {
     void demote() {
         term = 0;
         deadlines.demote();
-        ends.keySet().forEach(this::ended); // waiting renewals retry at the new leader
+        pendingRevocations.keySet().forEach(this::ended); // waiting renewals retry at the new leader
     }
 
     /** Discards the deadlines because the database is about to be replaced. */
@@ -84,7 +84,7 @@ final class LeaseKeeper {
 
     /** Restarts the deadlines of all leases after the database was replaced, if this member is the leader. */
     void resume() {
-        ends.keySet().forEach(this::ended);
+        pendingRevocations.keySet().forEach(this::ended);
         if (term != 0) {
             deadlines.promote(table.get().all(), nowMillis(), extendMillis);
         }
@@ -129,10 +129,10 @@ final class LeaseKeeper {
     }
 
     /** Handles a member's lease request. Responds "not leading" if this member cannot confirm its leadership. */
-    CompletableFuture<byte[]> answer(LeaderQuestion question) {
+    CompletableFuture<byte[]> answer(LeaseRequest question) {
         long leading = term;
-        return proven(leading, () -> answerLeading(question, leading))
-                .exceptionally(failure -> LeaderQuestion.notLeading());
+        return withConfirmedLeadership(leading, () -> answerLeading(question, leading))
+                .exceptionally(failure -> LeaseRequest.notLeader());
     }
 
     /**
@@ -140,16 +140,16 @@ final class LeaseKeeper {
      * barrier and then checks the term again. A real leader confirms the barrier with a quorum. A deposed leader gets
      * the read index from the new leader, and learns that its term has ended before it has applied that index.
      */
-    private CompletableFuture<byte[]> proven(long leading, Supplier<CompletableFuture<byte[]>> then) {
+    private CompletableFuture<byte[]> withConfirmedLeadership(long leading, Supplier<CompletableFuture<byte[]>> then) {
         if (leading == 0 || !leadsIn(leading)) {
-            return CompletableFuture.completedFuture(LeaderQuestion.notLeading());
+            return CompletableFuture.completedFuture(LeaseRequest.notLeader());
         }
         return barriers.passOnce()
                 .thenCompose(passed ->
-                        leadsIn(leading) ? then.get() : CompletableFuture.completedFuture(LeaderQuestion.notLeading()));
+                        leadsIn(leading) ? then.get() : CompletableFuture.completedFuture(LeaseRequest.notLeader()));
     }
 
-    private CompletableFuture<byte[]> answerLeading(LeaderQuestion question, long leading) {
+    private CompletableFuture<byte[]> answerLeading(LeaseRequest question, long leading) {
         return switch (question.kind()) {
             case RENEW -> renew(question.leaseId(), leading);
             case TIME_TO_LIVE -> CompletableFuture.completedFuture(timeToLive(question.leaseId(), false));
@@ -166,40 +166,41 @@ final class LeaseKeeper {
         // takes time, so confirm leadership again afterwards.
         var whole = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
         return proposer.propose(new Command.LeaseCheckpoint(List.of(whole)))
-                .thenCompose(reset ->
-                        proven(leading, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
+                .thenCompose(reset -> withConfirmedLeadership(
+                        leading, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
     }
 
     /** Converts the result of {@code LeaseDeadlines.renew}, a TTL or a status code, to a response. */
     private CompletableFuture<byte[]> renewal(long leaseId, long ttlSeconds) {
         if (ttlSeconds == LeaseDeadlines.NOT_LEADING || ttlSeconds == LeaseDeadlines.CHECKPOINTING) {
-            return CompletableFuture.completedFuture(LeaderQuestion.notLeading());
+            return CompletableFuture.completedFuture(LeaseRequest.notLeader());
         }
         if (ttlSeconds == LeaseDeadlines.EXPIRED) {
-            return end(leaseId).thenApply(ended -> LeaderQuestion.notLeading()); // the retry finds no such lease
+            return awaitRevocation(leaseId)
+                    .thenApply(ended -> LeaseRequest.notLeader()); // the retry finds no such lease
         }
         if (ttlSeconds > 0) {
             renewed.increment();
         }
-        return CompletableFuture.completedFuture(LeaderQuestion.encodeTtl(ttlSeconds));
+        return CompletableFuture.completedFuture(LeaseRequest.encodeTtl(ttlSeconds));
     }
 
     private byte[] timeToLive(long leaseId, boolean withKeys) {
         Lease lease = table.get().find(leaseId);
         long remaining = deadlines.remainingSeconds(leaseId, nowMillis());
         if (remaining == LeaseDeadlines.NOT_LEADING) {
-            return LeaderQuestion.notLeading();
+            return LeaseRequest.notLeader();
         }
         if (lease == null || remaining == LeaseDeadlines.EXPIRED) {
-            return LeaderQuestion.encodeStatus(new LeaseStatus(leaseId, 0, -1, List.of()));
+            return LeaseRequest.encodeStatus(new LeaseStatus(leaseId, 0, -1, List.of()));
         }
         List<Bytes> keys = withKeys ? table.get().keysOf(leaseId) : List.of();
-        return LeaderQuestion.encodeStatus(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, keys));
+        return LeaseRequest.encodeStatus(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, keys));
     }
 
     /** Completes when the revocation of an expired lease is applied, or when this member loses leadership. */
-    private CompletableFuture<Void> end(long leaseId) {
-        CompletableFuture<Void> end = ends.computeIfAbsent(leaseId, id -> new CompletableFuture<>());
+    private CompletableFuture<Void> awaitRevocation(long leaseId) {
+        CompletableFuture<Void> end = pendingRevocations.computeIfAbsent(leaseId, id -> new CompletableFuture<>());
         if (!table.get().exists(leaseId) || !deadlines.isLeading()) {
             ended(leaseId); // revoked or demoted before the future was registered
         }
@@ -207,7 +208,7 @@ final class LeaseKeeper {
     }
 
     private void ended(long leaseId) {
-        CompletableFuture<Void> end = ends.remove(leaseId);
+        CompletableFuture<Void> end = pendingRevocations.remove(leaseId);
         if (end != null) {
             end.complete(null);
         }

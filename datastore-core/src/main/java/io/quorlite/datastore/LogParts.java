@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 record LogParts(
         Replication replication,
         AppliedIndex applied,
-        Attempts attempts,
+        LeaderRetries attempts,
         AppliedBarriers barriers,
         Proposer proposer,
         Recent recent) {
@@ -35,7 +35,7 @@ record LogParts(
     static LogParts over(
             Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {
         AppliedIndex applied = new AppliedIndex(position.appliedIndex(), position.appliedTerm());
-        Attempts attempts = new Attempts(timeoutNanos, nanoClock);
+        LeaderRetries attempts = new LeaderRetries(timeoutNanos, nanoClock);
         return new LogParts(
                 replication,
                 applied,

@@ -23,9 +23,14 @@ public final class Logins {
     private final SystemRecords records;
     private final ClusterVersion version;
     private final Proposer proposer;
-    private final Tokens tokens;
+    private final AuthTokens tokens;
 
-    Logins(Supplier<AuthState> auth, SystemRecords records, ClusterVersion version, Proposer proposer, Tokens tokens) {
+    Logins(
+            Supplier<AuthState> auth,
+            SystemRecords records,
+            ClusterVersion version,
+            Proposer proposer,
+            AuthTokens tokens) {
         this.auth = auth;
         this.records = records;
         this.version = version;
@@ -40,7 +45,8 @@ public final class Logins {
 
     /** Returns the stored credentials against which to verify the password of {@code user}, read linearizably. */
     public CompletableFuture<Credentials> credentials(String user) {
-        return Refusals.translated(records.sync().thenApply(synced -> auth.get().credentials(user)));
+        return ExceptionMapper.translated(
+                records.sync().thenApply(synced -> auth.get().credentials(user)));
     }
 
     /**
@@ -51,7 +57,7 @@ public final class Logins {
      */
     public CompletableFuture<String> begin(String user, long revision) {
         boolean understood = areNeeded() || version.isAtLeast(0, 2);
-        return Refusals.translated(
+        return ExceptionMapper.translated(
                 understood
                         ? propose(user, revision)
                         // This fails unless this member was lagging. Check first, because a login entry would stop
@@ -60,8 +66,8 @@ public final class Logins {
     }
 
     private CompletableFuture<String> propose(String user, long revision) {
-        String token = Tokens.draw();
-        return proposer.proposeForClient(new Command.Login(user, revision, Tokens.hash(token)))
+        String token = AuthTokens.generate();
+        return proposer.proposeForClient(new Command.Login(user, revision, AuthTokens.hash(token)))
                 .thenApply(outcome -> {
                     if (outcome instanceof Outcome.Denied denied) {
                         throw denied.reason();
@@ -78,7 +84,7 @@ public final class Logins {
         Caller known = known(token);
         return known != null
                 ? CompletableFuture.completedFuture(Optional.of(known))
-                : Refusals.translated(records.sync().thenApply(synced -> Optional.ofNullable(known(token))));
+                : ExceptionMapper.translated(records.sync().thenApply(synced -> Optional.ofNullable(known(token))));
     }
 
     /**
@@ -105,6 +111,6 @@ public final class Logins {
     public CompletableFuture<Void> reach(long revision) {
         return auth.get().revision() >= revision
                 ? CompletableFuture.completedFuture(null)
-                : Refusals.translated(records.sync().thenAccept(synced -> {}));
+                : ExceptionMapper.translated(records.sync().thenAccept(synced -> {}));
     }
 }

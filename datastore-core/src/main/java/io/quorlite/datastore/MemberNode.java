@@ -45,9 +45,9 @@ final class MemberNode implements AutoCloseable {
     private final SystemCalls records;
     private final ClusterVersion version;
     private final VersionKeeper versionKeeper;
-    private final Tokens tokens;
+    private final AuthTokens tokens;
     private final Logins logins;
-    private final SuccessiveChanges accountChanges;
+    private final SerialChanges accountChanges;
     private final HealthParts health;
     private final GroupParts group;
     private final LeaseKeeper leaseKeeper;
@@ -56,7 +56,7 @@ final class MemberNode implements AutoCloseable {
     private final WatchProgress progress;
     private final CompactionSweep sweep;
     private final Defragmentation defragmentation;
-    private final OperationCounts operations = new OperationCounts();
+    private final OperationMetrics operations = new OperationMetrics();
     private final ReadPath reads;
     private final WritePath writes;
     private final BackupParts backups;
@@ -64,11 +64,11 @@ final class MemberNode implements AutoCloseable {
     private final Integrity integrity;
     private final StoreReplica replica;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    private final Closing closing;
+    private final MemberCloser closing;
     private volatile @Nullable Exception closeFailure;
 
     /** Opens and starts all components. On failure, closes those that were already opened. */
-    static MemberNode open(DatastoreConfig config, ReplicationFactory factory, Surroundings surroundings)
+    static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment surroundings)
             throws IOException {
         OpenedParts opened = new OpenedParts();
         try {
@@ -88,17 +88,17 @@ final class MemberNode implements AutoCloseable {
     }
 
     private static IOException failed(DatastoreConfig config, IOException failure) {
-        return FullDisk.named(config.directory(), failure) instanceof IOException named ? named : failure;
+        return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
     }
 
     private MemberNode(
-            DatastoreConfig config, ReplicationFactory factory, Surroundings surroundings, OpenedParts opened)
+            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment surroundings, OpenedParts opened)
             throws IOException {
         LongSupplier nanoClock = surroundings.nanoClock();
         long timeoutNanos = config.requestTimeout().toNanos();
         this.config = config;
         this.failure = new NodeFailure(config.name(), config.directory());
-        this.closing = new Closing(config.name(), this::closeParts, this::tellTerminated);
+        this.closing = new MemberCloser(config.name(), this::closeParts, this::completeTerminated);
         this.directory = opened.add(DataDirectory.open(config.directory(), config.memberSettings()));
         MemberIdentity identity = directory.identity();
         this.threads = opened.add(surroundings.threads().start(config.name(), config.readThreads()));
@@ -108,7 +108,7 @@ final class MemberNode implements AutoCloseable {
                 identity.clusterId(),
                 NodeThreads.connections(config.readThreads()),
                 failure,
-                identity.networked() && directory.isBeyondFirst()));
+                identity.networked() && directory.usesFeaturesAfterFirstRelease()));
         Replication replication = opened.add(factory.create(config, identity, directory));
         this.logParts = LogParts.over(
                 replication, state.position(), surroundings.random().getAsLong(), timeoutNanos, nanoClock);
@@ -123,19 +123,19 @@ final class MemberNode implements AutoCloseable {
         this.leases = new LeaseCalls(replication, logParts.attempts(), logParts.barriers(), state::leases, state::auth);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
-        this.version = new ClusterVersion(records, assumedVersion(directory.isFounding() && alone, state.isDamaged()));
+        this.version = new ClusterVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
         version.require();
         this.versionKeeper = new VersionKeeper(
                 replication,
                 records,
                 version,
-                () -> directory.isFounding() && !state.isDamaged(), // a corrupt member cannot read the records
-                release -> directory.versionGiven(!release.equals(Release.FIRST)),
+                () -> directory.isFounding() && !state.isCorrupt(), // a corrupt member cannot read the records
+                release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
                 surroundings.random(),
                 nanoClock);
-        this.tokens = new Tokens(nanoClock);
+        this.tokens = new AuthTokens(nanoClock);
         this.logins = new Logins(state::auth, records, version, proposer, tokens);
-        this.accountChanges = new SuccessiveChanges("users and roles", timeoutNanos, nanoClock);
+        this.accountChanges = new SerialChanges("users and roles", timeoutNanos, nanoClock);
         this.health = HealthParts.of(
                 config,
                 directory,
@@ -171,7 +171,7 @@ final class MemberNode implements AutoCloseable {
                 operations,
                 this::readFailed);
         this.writes = new WritePath(
-                new NamedCommands(proposer, state::auth, version),
+                new AuthenticatedProposer(proposer, state::auth, version),
                 logParts,
                 state,
                 reads,
@@ -222,14 +222,14 @@ final class MemberNode implements AutoCloseable {
                 backups.formerData(),
                 threads.timer(),
                 health,
-                new ApplyCounts(operations),
+                new ApplyMetrics(operations),
                 integrity,
                 sql,
                 failure::stop); // replication has ended by then, so a rebuild is impossible
     }
 
     private void start() throws IOException {
-        failure.stopping((reason, cause) -> {
+        failure.onFailure((reason, cause) -> {
             state.fail(); // first, to prevent further disk access
             sql.replicas().stop();
             integrity.stop(cause);
@@ -240,22 +240,22 @@ final class MemberNode implements AutoCloseable {
                 directory.markRemoved(String.valueOf(cause.getMessage()));
             }
             if (cause instanceof DiskFullException) {
-                health.disk().surrender();
+                health.disk().releaseReserve();
             }
             terminated.completeExceptionally(cause);
         });
         records.listen(this::versionMayHaveChanged);
         sql.replicas().begin();
         logParts.replication().start(replica);
-        integrity.awaitSound();
+        integrity.awaitIntact();
         records.listen(group.roleKeeper()::wake);
         records.listen(versionKeeper::changed);
         records.listen(group.former()::changed);
         progress.every(config.watchProgressInterval());
-        RegularSaves saves = new RegularSaves(state, threads.maintenance(), failure);
-        MemberRoutine.begin(this, sql, tokens, saves, threads.timer(), failure);
+        PeriodicFlush saves = new PeriodicFlush(state, threads.maintenance(), failure);
+        PeriodicMemberTasks.begin(this, sql, tokens, saves, threads.timer(), failure);
         sweep.wake(); // resume work left by the previous run
-        backups.formerData().keepLater(); // likewise
+        backups.formerData().convertInBackground(); // likewise
         log.info(
                 "{} started member={} cluster={} appliedIndex={} revision={}",
                 config.name(),
@@ -339,7 +339,7 @@ final class MemberNode implements AutoCloseable {
         return logins;
     }
 
-    SuccessiveChanges accountChanges() {
+    SerialChanges accountChanges() {
         return accountChanges;
     }
 
@@ -371,7 +371,7 @@ final class MemberNode implements AutoCloseable {
         return defragmentation;
     }
 
-    OperationCounts operations() {
+    OperationMetrics operations() {
         return operations;
     }
 
@@ -406,7 +406,7 @@ final class MemberNode implements AutoCloseable {
                 position.compactRevision(),
                 size.totalBytes(),
                 size.inUseBytes(),
-                health.words());
+                health.alarmTexts());
     }
 
     CompletableFuture<Void> terminated() {
@@ -421,7 +421,7 @@ final class MemberNode implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (replica.isApplying() || failure.isTelling()) {
+        if (replica.isApplying() || failure.isNotifying()) {
             closing.begin();
         } else if (!closing.run(CLOSE_MAX)) {
             String held = config.name() + " did not close within " + CLOSE_MAX.toSeconds()
@@ -434,7 +434,7 @@ final class MemberNode implements AutoCloseable {
 
     private void closeParts() {
         directory.closing();
-        logParts.proposer().refuse(Refusals.stopped());
+        logParts.proposer().refuse(ExceptionMapper.stopped());
         logParts.proposer().awaitIdle(DRAIN_MAX);
         List<Exception> failures = new ArrayList<>();
         sql.replicas().closing();
@@ -442,7 +442,7 @@ final class MemberNode implements AutoCloseable {
         step(failures, integrity::close);
         step(failures, logParts.replication()::close); // transfers leadership, applies what it can
         boolean written = !failures.isEmpty(); // if so, the Raft log may still be writing
-        step(failures, () -> stopServing(Refusals.stopped()));
+        step(failures, () -> stopServing(ExceptionMapper.stopped()));
         step(failures, () -> endWatches(written));
         step(failures, sql.leaderSessions()::close);
         step(failures, sql.replicas()::close);
@@ -464,7 +464,7 @@ final class MemberNode implements AutoCloseable {
         }
     }
 
-    private void tellTerminated() {
+    private void completeTerminated() {
         Exception failed = closeFailure;
         if (failed == null) {
             terminated.complete(null);
@@ -497,9 +497,9 @@ final class MemberNode implements AutoCloseable {
 
     private void endWatches(boolean failed) {
         if (failed) {
-            hub.fail(Refusals.stopped());
+            hub.fail(ExceptionMapper.stopped());
         } else {
-            hub.close(Refusals.stopped());
+            hub.close(ExceptionMapper.stopped());
         }
     }
 }

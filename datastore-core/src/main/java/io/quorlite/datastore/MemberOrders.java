@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.datastore.MemberOrder.Verb;
+import io.quorlite.datastore.MembershipRequest.Verb;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.members.ExpectedMembers;
 import io.quorlite.replication.Member;
@@ -34,7 +34,7 @@ public final class MemberOrders {
     private final Replication replication;
     private final SystemRecords records;
     private final ExpectedMembers expected;
-    private final Attempts attempts;
+    private final LeaderRetries attempts;
     private final boolean networked;
     private final boolean secured;
     private final Supplier<CompletableFuture<Void>> terminated;
@@ -49,7 +49,7 @@ public final class MemberOrders {
             Replication replication,
             SystemRecords records,
             ExpectedMembers expected,
-            Attempts attempts,
+            LeaderRetries attempts,
             boolean networked,
             boolean secured,
             Supplier<CompletableFuture<Void>> terminated) {
@@ -98,7 +98,7 @@ public final class MemberOrders {
         if (!networked) {
             return done(MemberOutcome.NO_NETWORK);
         }
-        return amongExpected(ATTEMPTS_MAX, known -> {
+        return withExpectedMembers(ATTEMPTS_MAX, known -> {
             if (isTaken(newcomer.address(), newcomer.id(), known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
@@ -113,9 +113,11 @@ public final class MemberOrders {
      * has not joined yet.
      */
     public CompletableFuture<MemberOutcome> remove(long memberId) {
-        return amongExpected(ATTEMPTS_MAX, known -> {
+        return withExpectedMembers(ATTEMPTS_MAX, known -> {
             ExpectedMember newcomer = find(memberId, known);
-            return newcomer == null ? order(MemberOrder.of(Verb.REMOVE, memberId)) : replaced(known, newcomer, null);
+            return newcomer == null
+                    ? sendToLeader(MembershipRequest.of(Verb.REMOVE, memberId))
+                    : replaced(known, newcomer, null);
         });
     }
 
@@ -123,22 +125,22 @@ public final class MemberOrders {
      * Promotes a learner that has caught up to a voter. Automatic role management, if enabled, then keeps it a voter.
      */
     public CompletableFuture<MemberOutcome> promote(long memberId) {
-        return amongExpected(
+        return withExpectedMembers(
                 1,
                 known -> find(memberId, known) == null
-                        ? order(MemberOrder.of(Verb.PROMOTE, memberId))
+                        ? sendToLeader(MembershipRequest.of(Verb.PROMOTE, memberId))
                         : done(MemberOutcome.NOT_IN_SYNC));
     }
 
     /** Changes a member's peer address. A member that starts at a new address also announces that address itself. */
     public CompletableFuture<MemberOutcome> move(long memberId, PeerAddress address) {
-        return amongExpected(ATTEMPTS_MAX, known -> {
+        return withExpectedMembers(ATTEMPTS_MAX, known -> {
             if (isTaken(address, memberId, known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
             ExpectedMember newcomer = find(memberId, known);
             return newcomer == null
-                    ? order(MemberOrder.of(Verb.MOVE, memberId, address.toString()))
+                    ? sendToLeader(MembershipRequest.of(Verb.MOVE, memberId, address.toString()))
                     : replaced(known, newcomer, new ExpectedMember(memberId, address, newcomer.learner()));
         });
     }
@@ -154,7 +156,7 @@ public final class MemberOrders {
      *
      * @param change completes with null if the list was modified concurrently, which causes a retry
      */
-    private CompletableFuture<MemberOutcome> amongExpected(
+    private CompletableFuture<MemberOutcome> withExpectedMembers(
             int attemptsLeft, Function<ExpectedMembers.Known, CompletableFuture<@Nullable MemberOutcome>> change) {
         if (attemptsLeft == 0) {
             return CompletableFuture.failedFuture(
@@ -162,7 +164,8 @@ public final class MemberOrders {
         }
         return records.sync()
                 .thenCompose(known -> change.apply(ExpectedMembers.in(records)))
-                .thenCompose(outcome -> outcome == null ? amongExpected(attemptsLeft - 1, change) : done(outcome));
+                .thenCompose(
+                        outcome -> outcome == null ? withExpectedMembers(attemptsLeft - 1, change) : done(outcome));
     }
 
     private CompletableFuture<@Nullable MemberOutcome> replaced(
@@ -189,22 +192,22 @@ public final class MemberOrders {
      * Sends the request to the leader until it has an outcome. Retries are safe: the leader deduplicates them, and the
      * changes are idempotent.
      */
-    private CompletableFuture<MemberOutcome> order(MemberOrder order) {
+    private CompletableFuture<MemberOutcome> sendToLeader(MembershipRequest order) {
         byte[] encoded = order.encode();
         AtomicBoolean begun = new AtomicBoolean(); // true if the change may have started
         CompletableFuture<MemberOutcome> answer = attempts.call(() -> replication
                 .askLeader(encoded)
                 .whenComplete((said, failure) -> begun.compareAndSet(
-                        false, failure == null ? MemberOrder.isUnderWay(said) : mayHaveArrived(failure)))
-                .thenCompose(said -> MemberOrder.isOutcome(said)
-                        ? done(MemberOrder.outcome(said))
-                        : CompletableFuture.failedFuture(Attempts.notLeading())));
+                        false, failure == null ? MembershipRequest.isInProgress(said) : mayHaveArrived(failure)))
+                .thenCompose(said -> MembershipRequest.isOutcome(said)
+                        ? done(MembershipRequest.outcome(said))
+                        : CompletableFuture.failedFuture(LeaderRetries.notLeader())));
         return answer.handle((outcome, failure) -> outcome(order, begun.get(), outcome, failure))
                 .thenCompose(Function.identity());
     }
 
     private static boolean mayHaveArrived(Throwable failure) {
-        Kind kind = Refusals.of(failure).kind();
+        Kind kind = ExceptionMapper.of(failure).kind();
         return kind == Kind.TIMEOUT || kind == Kind.LEADER_CHANGED;
     }
 
@@ -214,15 +217,15 @@ public final class MemberOrders {
      * outcome.
      */
     private CompletableFuture<MemberOutcome> outcome(
-            MemberOrder order, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {
+            MembershipRequest order, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {
         if (outcome != null) {
-            return done(begun && outcome == leftBy(order.verb()) ? MemberOutcome.DONE : outcome);
+            return done(begun && outcome == outcomeOfRepeat(order.verb()) ? MemberOutcome.DONE : outcome);
         }
-        DatastoreException refusal = Refusals.of(Objects.requireNonNull(failure));
+        DatastoreException refusal = ExceptionMapper.of(Objects.requireNonNull(failure));
         boolean removal = begun && order.verb() == Verb.REMOVE;
         if (removal && refusal.kind() == Kind.STOPPED && isStopped()) {
             return terminated.get().handle((closed, why) -> {
-                if (why != null && Refusals.unwrap(why) instanceof RemovedFromClusterException) {
+                if (why != null && ExceptionMapper.unwrap(why) instanceof RemovedFromClusterException) {
                     return MemberOutcome.DONE;
                 }
                 throw unknown(refusal);
@@ -232,7 +235,7 @@ public final class MemberOrders {
     }
 
     /** Returns the outcome that the leader reports for a retry of a change that has already been made. */
-    private static MemberOutcome leftBy(Verb verb) {
+    private static MemberOutcome outcomeOfRepeat(Verb verb) {
         return switch (verb) {
             case REMOVE -> MemberOutcome.NO_SUCH_MEMBER;
             case PROMOTE -> MemberOutcome.NOT_A_LEARNER;

@@ -19,38 +19,38 @@ import org.jspecify.annotations.Nullable;
  * read-write transaction run locally, and all else is forwarded to a session on the leader, which is opened on demand.
  */
 final class MemberSession implements Session {
-    private final Session here;
+    private final Session local;
     private final Supplier<Session> leaders;
     private final BooleanSupplier leading;
     private final BooleanSupplier databaseClosed;
-    private volatile @Nullable Session there;
-    private @Nullable Session wrote; // the session that ran the last write
+    private volatile @Nullable Session remote;
+    private @Nullable Session lastWriter; // the session that ran the last write
     /**
      * Whether the session has written through another member. The local replica may then lack those writes, and a new
      * leader may lack data that the session read locally.
      */
-    private boolean behind;
+    private boolean wroteRemotely;
 
     private volatile boolean closed;
 
     /**
-     * @param here the local session
+     * @param local the local session
      * @param leaders creates a session on the current leader, which connects on first use
      * @param leading whether this member is the leader
      * @param databaseClosed whether this member has closed the database, which is permanent
      */
-    MemberSession(Session here, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
-        this.here = here;
+    MemberSession(Session local, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
+        this.local = local;
         this.leaders = leaders;
         this.leading = leading;
         this.databaseClosed = databaseClosed;
     }
 
-    private Session there() {
-        Session open = there;
+    private Session remote() {
+        Session open = remote;
         if (open == null) {
             open = leaders.get();
-            there = open;
+            remote = open;
             if (closed) { // closed concurrently
                 open.close();
             }
@@ -59,28 +59,28 @@ final class MemberSession implements Session {
     }
 
     /** Returns the session, local or remote, that has an open transaction; null if neither has. */
-    private @Nullable Session inCharge() {
-        Session open = there;
-        return here.inTransaction() ? here : open != null && open.inTransaction() ? open : null;
+    private @Nullable Session transactionOwner() {
+        Session open = remote;
+        return local.inTransaction() ? local : open != null && open.inTransaction() ? open : null;
     }
 
     @Override
     public Results execute(Request request) throws SessionException {
-        if (there == null && leading.getAsBoolean()) { // fast path for the usual case
-            return here.execute(request);
+        if (remote == null && leading.getAsBoolean()) { // fast path for the usual case
+            return local.execute(request);
         }
-        Session place = inCharge();
+        Session place = transactionOwner();
         if (place != null) {
-            return marked(place, place.execute(request));
+            return mapCursors(place, place.execute(request));
         }
         if (isReading(request)) {
-            Session reader = wrote != null && asksForPast(request) ? wrote : here;
-            return marked(reader, reader.execute(seeing(request)));
+            Session reader = lastWriter != null && readsSessionState(request) ? lastWriter : local;
+            return mapCursors(reader, reader.execute(withReadYourWrites(request)));
         }
-        place = leading.getAsBoolean() ? here : there();
-        wrote = place;
-        behind |= place != here;
-        return marked(place, place.execute(seeing(request)));
+        place = leading.getAsBoolean() ? local : remote();
+        lastWriter = place;
+        wroteRemotely |= place != local;
+        return mapCursors(place, place.execute(withReadYourWrites(request)));
     }
 
     private static boolean isReading(Request request) {
@@ -91,77 +91,79 @@ final class MemberSession implements Session {
     /**
      * Returns whether the request queries the last rowid or change count, which only the session that wrote last knows.
      */
-    private static boolean asksForPast(Request request) {
+    private static boolean readsSessionState(Request request) {
         return SqlText.split(request.sql()).stream().anyMatch(text -> text.asksForRowid() || text.asksForChanges());
     }
 
-    private Request seeing(Request request) {
-        return request.in(seeing(request.transaction()));
+    private Request withReadYourWrites(Request request) {
+        return request.in(withReadYourWrites(request.transaction()));
     }
 
     /**
      * Returns transaction settings that guarantee read-your-writes if this session has written through another member.
      */
-    private Transaction seeing(Transaction transaction) {
-        return behind ? transaction.elsewhere() : transaction;
+    private Transaction withReadYourWrites(Transaction transaction) {
+        return wroteRemotely ? transaction.elsewhere() : transaction;
     }
 
     // Both sessions number their cursors independently, so the leader's cursor ids are negated here.
 
-    private Results marked(Session place, Results results) {
-        return place == here
+    private Results mapCursors(Session place, Results results) {
+        return place == local
                 ? results
-                : new Results(results.all().stream().map(MemberSession::marked).toList());
+                : new Results(
+                        results.all().stream().map(MemberSession::mapCursors).toList());
     }
 
-    private static Result marked(Result result) {
+    private static Result mapCursors(Result result) {
         Rows rows = result.rows();
         return rows == null || rows.first().last()
                 ? result
-                : new Result(new Rows(rows.columns(), marked(rows.first())), result.changes(), result.insertedRowid());
+                : new Result(
+                        new Rows(rows.columns(), mapCursors(rows.first())), result.changes(), result.insertedRowid());
     }
 
-    private static Page marked(Page page) {
+    private static Page mapCursors(Page page) {
         return new Page(page.rows(), -page.cursor()); // the end marker, 0, is unchanged
     }
 
     @Override
     public Page fetch(long cursor, int rows) throws SessionException {
-        return cursor >= 0 ? here.fetch(cursor, rows) : marked(there().fetch(-cursor, rows));
+        return cursor >= 0 ? local.fetch(cursor, rows) : mapCursors(remote().fetch(-cursor, rows));
     }
 
     @Override
     public void discard(long cursor) {
         if (cursor >= 0) {
-            here.discard(cursor);
+            local.discard(cursor);
         } else {
-            there().discard(-cursor);
+            remote().discard(-cursor);
         }
     }
 
     @Override
     public Description describe(String sql) throws SessionException {
-        Session place = inCharge();
-        return (place == null ? here : place).describe(sql);
+        Session place = transactionOwner();
+        return (place == null ? local : place).describe(sql);
     }
 
     @Override
     public void begin(Transaction transaction) throws SessionException {
-        Session place = inCharge();
+        Session place = transactionOwner();
         if (place != null) {
             place.begin(transaction); // fails: a transaction is already open
         } else if (transaction.readOnly() || leading.getAsBoolean()) {
-            here.begin(seeing(transaction));
+            local.begin(withReadYourWrites(transaction));
         } else {
-            behind = true;
-            wrote = there();
-            there().begin(seeing(transaction)); // a new leader may not have applied what was read here
+            wroteRemotely = true;
+            lastWriter = remote();
+            remote().begin(withReadYourWrites(transaction)); // a new leader may not have applied what was read here
         }
     }
 
     @Override
     public void commit() throws SessionException {
-        Session place = inCharge();
+        Session place = transactionOwner();
         if (place != null) {
             place.commit();
         }
@@ -169,7 +171,7 @@ final class MemberSession implements Session {
 
     @Override
     public void rollback() throws SessionException {
-        Session place = inCharge();
+        Session place = transactionOwner();
         if (place != null) {
             place.rollback();
         }
@@ -177,13 +179,13 @@ final class MemberSession implements Session {
 
     @Override
     public boolean inTransaction() {
-        return inCharge() != null;
+        return transactionOwner() != null;
     }
 
     @Override
     public void cancel() {
-        Session open = there;
-        here.cancel();
+        Session open = remote;
+        local.cancel();
         if (open != null) {
             open.cancel();
         }
@@ -191,8 +193,8 @@ final class MemberSession implements Session {
 
     @Override
     public boolean answers(int timeoutMillis) {
-        Session place = inCharge();
-        return (place == null ? here : place).answers(timeoutMillis);
+        Session place = transactionOwner();
+        return (place == null ? local : place).answers(timeoutMillis);
     }
 
     @Override
@@ -203,8 +205,8 @@ final class MemberSession implements Session {
     @Override
     public void close() {
         closed = true;
-        Session open = there;
-        here.close();
+        Session open = remote;
+        local.close();
         if (open != null) {
             open.close();
         }

@@ -32,12 +32,12 @@ final class NamedDatabase implements SessionSource {
     public Session open() throws SessionException {
         SqlDatabase there = databases.database(name);
         if (there == null) {
-            there = sought();
+            there = findOrCreate();
         }
         return databases.session(there);
     }
 
-    private SqlDatabase sought() throws SessionException {
+    private SqlDatabase findOrCreate() throws SessionException {
         await(create ? databases.create(name) : databases.sync());
         SqlDatabase there = databases.database(name);
         if (there == null) {
@@ -53,7 +53,7 @@ final class NamedDatabase implements SessionSource {
             Thread.currentThread().interrupt();
             throw new SessionException(Condition.CANCELLED, "interrupted while looking up or creating the database");
         } catch (ExecutionException e) {
-            DatastoreException refusal = Refusals.of(e);
+            DatastoreException refusal = ExceptionMapper.of(e);
             Condition condition = switch (refusal.kind()) {
                 case MEMBERSHIP -> Condition.REFUSED;
                 case NO_SPACE -> Condition.NO_SPACE;

@@ -31,8 +31,8 @@ final class NodeFailure implements Consumer<Throwable> {
     private final Path directory;
     private final List<Stop> stops = new ArrayList<>(); // guarded by this
     private @Nullable Throwable cause; // guarded by this
-    private volatile @Nullable Thread telling;
-    private volatile Predicate<CorruptDatabaseException> mending = damage -> false;
+    private volatile @Nullable Thread notifyingThread;
+    private volatile Predicate<CorruptDatabaseException> repairHandler = damage -> false;
 
     /**
      * @param directory the member's data directory
@@ -46,7 +46,7 @@ final class NodeFailure implements Consumer<Throwable> {
      * Registers a callback for the first fatal error. Callbacks run in registration order, or immediately if the member
      * has already failed.
      */
-    void stopping(Stop stop) {
+    void onFailure(Stop stop) {
         Throwable happened;
         synchronized (this) {
             stops.add(stop);
@@ -61,20 +61,20 @@ final class NodeFailure implements Consumer<Throwable> {
      * Sets the handler for database corruption. If the handler returns true, it repairs the database and the member
      * does not stop.
      */
-    void mendedBy(Predicate<CorruptDatabaseException> mending) {
-        this.mending = mending;
+    void setRepairHandler(Predicate<CorruptDatabaseException> mending) {
+        this.repairHandler = mending;
     }
 
     @Override
     public void accept(Throwable happened) {
-        if (!(happened instanceof CorruptDatabaseException damage) || !mending.test(damage)) {
+        if (!(happened instanceof CorruptDatabaseException damage) || !repairHandler.test(damage)) {
             stop(happened);
         }
     }
 
     /** Stops the member because of {@code happened}, without attempting a repair. */
     void stop(Throwable happened) {
-        Throwable failure = FullDisk.named(directory, happened);
+        Throwable failure = FullDisk.explain(directory, happened);
         List<Stop> due;
         synchronized (this) {
             if (cause != null) {
@@ -92,17 +92,17 @@ final class NodeFailure implements Consumer<Throwable> {
             log.error("{} is stopping after a fatal error", name, failure);
         }
         DatastoreException reason = reason(failure);
-        telling = Thread.currentThread();
+        notifyingThread = Thread.currentThread();
         try {
             due.forEach(stop -> stop.stop(reason, failure));
         } finally {
-            telling = null;
+            notifyingThread = null;
         }
     }
 
     /** Returns whether the current thread is running the stop callbacks. */
-    boolean isTelling() {
-        return telling == Thread.currentThread();
+    boolean isNotifying() {
+        return notifyingThread == Thread.currentThread();
     }
 
     synchronized boolean isCorrupt() {

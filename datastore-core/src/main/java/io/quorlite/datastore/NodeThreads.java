@@ -69,9 +69,9 @@ final class NodeThreads implements AutoCloseable {
     static NodeThreads start(String node, int readThreads) {
         return new NodeThreads(
                 bounded(node + "-read", readThreads, WAITING_READS_MAX),
-                seldom(bounded(node + "-list", readThreads, WAITING_READS_MAX)),
-                seldom(bounded(node + "-hash", 1, WAITING_HASHES_MAX)),
-                seldom(bounded(node + "-former-data", 1, WAITING_FORMER_MAX)),
+                withIdleTimeout(bounded(node + "-list", readThreads, WAITING_READS_MAX)),
+                withIdleTimeout(bounded(node + "-hash", 1, WAITING_HASHES_MAX)),
+                withIdleTimeout(bounded(node + "-former-data", 1, WAITING_FORMER_MAX)),
                 new GrowingPool(
                         SQL_THREADS_MAX,
                         WAITING_SQL_MAX,
@@ -169,7 +169,7 @@ final class NodeThreads implements AutoCloseable {
     }
 
     /** Lets all of the pool's threads exit after they have been idle for a while. */
-    private static ThreadPoolExecutor seldom(ThreadPoolExecutor executor) {
+    private static ThreadPoolExecutor withIdleTimeout(ThreadPoolExecutor executor) {
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

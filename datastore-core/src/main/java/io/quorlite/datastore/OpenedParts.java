@@ -23,7 +23,7 @@ final class OpenedParts {
     }
 
     void close(String name, Exception reason, Duration longest) {
-        if (!new Closing(name, () -> closeAll(reason), () -> {}).run(longest)) {
+        if (!new MemberCloser(name, () -> closeAll(reason), () -> {}).run(longest)) {
             log.error("{} failed to start, and its data directory stays locked until pending disk I/O finishes", name);
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingCommands {
     /** The in-flight log entry that carries a command. */
-    interface Carrier {
+    interface InFlightEntry {
         /** Called when one of the entry's commands is completed. */
         void answered();
     }
@@ -24,17 +24,17 @@ final class PendingCommands {
     /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-        final boolean again; // whether it may be resent
+        final boolean resendable; // whether it may be resent
         final int bytes;
         final int operations;
         final long deadlineNanos;
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
-        @Nullable Carrier carrier; // null while queued
+        @Nullable InFlightEntry entry; // null while queued
 
-        Pending(Proposal proposal, boolean again, int bytes, int operations, long deadlineNanos) {
+        Pending(Proposal proposal, boolean resendable, int bytes, int operations, long deadlineNanos) {
             this.proposal = proposal;
-            this.again = again;
+            this.resendable = resendable;
             this.bytes = bytes;
             this.operations = operations;
             this.deadlineNanos = deadlineNanos;
@@ -46,7 +46,7 @@ final class PendingCommands {
 
         /** Returns whether the command may have entered a Raft log. */
         boolean isSent() {
-            return carrier != null;
+            return entry != null;
         }
     }
 
@@ -63,7 +63,7 @@ final class PendingCommands {
 
     /** Queues a new or rejected command for sending. */
     void queue(Pending command) {
-        command.carrier = null;
+        command.entry = null;
         waiting.put(command.sequence(), command);
         waitingBytes += command.bytes;
     }
@@ -93,11 +93,11 @@ final class PendingCommands {
         if (removed == null) {
             return null;
         }
-        if (removed.carrier == null) {
+        if (removed.entry == null) {
             waiting.remove(sequence);
             waitingBytes -= removed.bytes;
         } else {
-            removed.carrier.answered();
+            removed.entry.answered();
         }
         return removed;
     }
@@ -107,7 +107,7 @@ final class PendingCommands {
     }
 
     /** Returns the commands whose deadline is at or before {@code nowNanos}. */
-    List<Pending> late(long nowNanos) {
+    List<Pending> expired(long nowNanos) {
         List<Pending> late = new ArrayList<>();
         for (Pending candidate : pending.values()) {
             if (candidate.deadlineNanos - nowNanos > 0) {

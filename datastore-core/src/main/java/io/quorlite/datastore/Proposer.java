@@ -72,7 +72,7 @@ final class Proposer {
     private int inFlight;
     private boolean leaderless; // no leader took an entry; sending pauses until one is known
     private boolean sending;
-    private final List<Runnable> later = new ArrayList<>(); // completions deferred to the next expire()
+    private final List<Runnable> deferredCompletions = new ArrayList<>(); // completions deferred to the next expire()
     private long failed; // commands that failed
     private @Nullable DatastoreException refused; // if set, new commands fail with it; precedes stopped
     private @Nullable DatastoreException stopped;
@@ -120,7 +120,7 @@ final class Proposer {
         synchronized (lock) {
             long now = nanoClock.getAsLong();
             DatastoreException refusal = refusal(bytes);
-            if (refusal == null && !patient && isBehind(now)) {
+            if (refusal == null && !patient && isBacklogged(now)) {
                 refusal = new DatastoreException(
                         Kind.OVERLOADED,
                         "this member is overloaded: queued writes have waited half of the request timeout to be proposed");
@@ -183,7 +183,7 @@ final class Proposer {
                         command,
                         unknown(
                                 "the outcome is unknown: this member is installing a snapshot that may include the write"),
-                        later);
+                        deferredCompletions);
             }
         }
     }
@@ -200,8 +200,8 @@ final class Proposer {
     void expire() {
         List<Runnable> answers = new ArrayList<>();
         synchronized (lock) {
-            takeLater(answers);
-            for (Pending command : pending.late(nanoClock.getAsLong())) {
+            takeDeferred(answers);
+            for (Pending command : pending.expired(nanoClock.getAsLong())) {
                 fail(command, timedOut(command), answers);
             }
         }
@@ -249,7 +249,7 @@ final class Proposer {
         List<Runnable> answers = new ArrayList<>();
         synchronized (lock) {
             stopped = reason;
-            takeLater(answers);
+            takeDeferred(answers);
             for (Pending command : pending.all()) {
                 DatastoreException answer =
                         command.isSent() ? unknown("the store stopped before the outcome was known") : reason;
@@ -259,9 +259,9 @@ final class Proposer {
         answers.forEach(Runnable::run);
     }
 
-    private void takeLater(List<Runnable> answers) {
-        answers.addAll(later);
-        later.clear();
+    private void takeDeferred(List<Runnable> answers) {
+        answers.addAll(deferredCompletions);
+        deferredCompletions.clear();
     }
 
     private @Nullable DatastoreException refusal(int bytes) {
@@ -287,7 +287,7 @@ final class Proposer {
     }
 
     /** Returns whether the queue is overloaded. Time spent waiting for a leader is not a sign of overload. */
-    private boolean isBehind(long nowNanos) {
+    private boolean isBacklogged(long nowNanos) {
         Pending next = pending.firstWaiting();
         return next != null && !leaderless && next.deadlineNanos - nowNanos < timeoutNanos / WAIT_DIVISOR;
     }
@@ -356,7 +356,7 @@ final class Proposer {
 
     private void failEarlierTerms(List<Runnable> answers) {
         for (Pending command : pending.sent()) {
-            if (command.carrier instanceof Entry entry && entry.isOvertaken()) {
+            if (command.entry instanceof Entry entry && entry.isOvertaken()) {
                 fail(command, overtaken(), answers);
             }
         }
@@ -382,16 +382,16 @@ final class Proposer {
     }
 
     /** The commands that are in flight in one log entry. Mutable fields are guarded by the proposer's lock. */
-    private final class Entry implements ProposalListener, PendingCommands.Carrier {
+    private final class Entry implements ProposalListener, PendingCommands.InFlightEntry {
         private final List<Pending> commands;
         private int unanswered;
-        private boolean underWay = true; // whether it counts against IN_FLIGHT_MAX
+        private boolean holdsSlot = true; // whether it counts against IN_FLIGHT_MAX
         private long sentTerm; // 0 until known
 
         Entry(List<Pending> commands) {
             this.commands = commands;
             this.unanswered = commands.size();
-            commands.forEach(command -> command.carrier = this);
+            commands.forEach(command -> command.entry = this);
         }
 
         List<Proposal> proposals() {
@@ -412,7 +412,7 @@ final class Proposer {
         @Override
         public void answered() {
             if (--unanswered == 0) {
-                land();
+                releaseSlot();
             }
         }
 
@@ -434,14 +434,14 @@ final class Proposer {
             List<Runnable> answers = new ArrayList<>();
             synchronized (lock) {
                 List<Pending> returned = open();
-                land();
-                boolean again = stopped == null && isForWantOfALeader(reason.kind());
+                releaseSlot();
+                boolean again = stopped == null && isLeaderUnavailable(reason.kind());
                 leaderless |= again;
                 for (Pending command : returned) {
-                    if (again && command.again) {
+                    if (again && command.resendable) {
                         pending.queue(command);
                     } else {
-                        fail(command, Refusals.ofReplication(reason), answers);
+                        fail(command, ExceptionMapper.ofReplication(reason), answers);
                     }
                 }
             }
@@ -452,26 +452,26 @@ final class Proposer {
         @Override
         public void unknown(ReplicationException reason) {
             synchronized (lock) {
-                land(); // its commands keep waiting until they are applied, superseded or timed out
+                releaseSlot(); // its commands keep waiting until they are applied, superseded or timed out
             }
             send();
         }
 
         private List<Pending> open() {
             return commands.stream()
-                    .filter(command -> command.carrier == this && pending.contains(command))
+                    .filter(command -> command.entry == this && pending.contains(command))
                     .toList();
         }
 
-        private void land() {
-            if (underWay) {
-                underWay = false;
+        private void releaseSlot() {
+            if (holdsSlot) {
+                holdsSlot = false;
                 inFlight--;
             }
         }
     }
 
-    private static boolean isForWantOfALeader(ReplicationException.Kind kind) {
+    private static boolean isLeaderUnavailable(ReplicationException.Kind kind) {
         return switch (kind) {
             case NO_LEADER, NOT_LEADER, LEADER_CHANGED, TIMEOUT -> true;
             case OVERLOADED, TOO_LARGE, MEMBERSHIP, STOPPED -> false;

@@ -45,7 +45,7 @@ public final class QuorumLoss {
      */
     public static boolean isKnownWrong(Path directory) throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {
-            return stopped.isOutvoted();
+            return stopped.isDiverged();
         }
     }
 

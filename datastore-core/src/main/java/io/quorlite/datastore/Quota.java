@@ -10,7 +10,7 @@ final class Quota {
 
     private volatile long bytes;
     /** The growth in bytes of the largest rejected write; reset to 0 once that write would fit. */
-    private volatile long wanted;
+    private volatile long rejectedGrowth;
 
     Quota(long bytes) {
         set(bytes);
@@ -29,11 +29,11 @@ final class Quota {
     }
 
     /** Returns whether data of {@code inUse} bytes may grow by {@code growth} bytes, and records the write if not. */
-    boolean takes(long inUse, long growth) {
+    boolean admits(long inUse, long growth) {
         if (growth == 0 || inUse + growth < bytes) {
             return true;
         }
-        wanted = Math.max(wanted, Math.min(growth, bytes / WANTED_SHARE));
+        rejectedGrowth = Math.max(rejectedGrowth, Math.min(growth, bytes / WANTED_SHARE));
         return false;
     }
 
@@ -41,9 +41,9 @@ final class Quota {
      * Returns whether the quota alarm is active. After a rejected write, the alarm stays active until that write would
      * fit.
      */
-    boolean isUsedUp(long inUse) {
-        if (inUse + wanted < bytes) {
-            wanted = 0;
+    boolean isExhausted(long inUse) {
+        if (inUse + rejectedGrowth < bytes) {
+            rejectedGrowth = 0;
             return false;
         }
         return true;

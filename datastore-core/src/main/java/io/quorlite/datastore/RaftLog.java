@@ -46,7 +46,9 @@ final class RaftLog {
                 .logTailEntries(config.logTailEntries())
                 .snapshotEntries(config.snapshotEntries())
                 .entryBytesMax(ENTRY_OVERHEAD_BYTES
-                        + Math.max(Proposer.ENTRY_BYTES_MAX + config.requestBytesMax(), SqlDatabases.ROUND_BYTES_MAX))
+                        + Math.max(
+                                Proposer.ENTRY_BYTES_MAX + config.requestBytesMax(),
+                                SqlDatabases.COMMIT_GROUP_BYTES_MAX))
                 .build());
     }
 

@@ -28,14 +28,14 @@ final class ReadOutcomes {
         try {
             value = read.get();
         } catch (MvccException | AuthException | DatastoreException refused) {
-            result.completeExceptionally(Refusals.answer(refused));
+            result.completeExceptionally(ExceptionMapper.ofAuthorized(refused));
             return;
         } catch (ResultMemory.ExceededException e) {
-            result.completeExceptionally(Refusals.ofResult(e));
+            result.completeExceptionally(ExceptionMapper.ofResult(e));
             return;
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
-            result.completeExceptionally(Refusals.ofRead(e));
+            result.completeExceptionally(ExceptionMapper.ofRead(e));
             return;
         }
         if (value != null) {

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
 import io.quorlite.auth.Caller;
-import io.quorlite.auth.RequestRights;
+import io.quorlite.auth.RequestAuthorizer;
 import io.quorlite.auth.Rights;
 import io.quorlite.history.HistoryHash;
 import io.quorlite.mvcc.Bytes;
@@ -42,7 +42,7 @@ final class ReadPath {
     private final AppliedBarriers barriers;
     private final NodeThreads threads;
     private final ReadOutcomes outcomes;
-    private final OperationCounts operations;
+    private final OperationMetrics operations;
     private final SmallReads small;
     private final ResultMemory results;
 
@@ -56,7 +56,7 @@ final class ReadPath {
             NodeThreads threads,
             int readThreads,
             HeapLimits heap,
-            OperationCounts operations,
+            OperationMetrics operations,
             Consumer<Throwable> fatal) {
         this.state = state;
         this.barriers = barriers;
@@ -134,7 +134,7 @@ final class ReadPath {
     }
 
     private TxnResult evaluate(KeySpace keys, Txn txn, Caller caller) {
-        RequestRights.require(rights(caller), txn, state.leases());
+        RequestAuthorizer.require(rights(caller), txn, state.leases());
         try (ResultMemory.Budget budget = results.open()) {
             return TxnEvaluator.read(keys, txn, keys.currentRevision(), budget);
         }
@@ -156,7 +156,7 @@ final class ReadPath {
         try {
             validation.run();
         } catch (InvalidRequestException e) {
-            return CompletableFuture.failedFuture(Refusals.ofRequest(e));
+            return CompletableFuture.failedFuture(ExceptionMapper.ofRequest(e));
         }
         return read.get();
     }
@@ -191,7 +191,7 @@ final class ReadPath {
             return false;
         }
         try {
-            Boolean many = state.useAtOnce(store -> store.holdsMoreThan(keys, SHORT_KEYS_MAX));
+            Boolean many = state.tryUse(store -> store.holdsMoreThan(keys, SHORT_KEYS_MAX));
             return many == null || many; // null: the database is being replaced, which takes long
         } catch (DatastoreException closed) {
             return false; // the read itself reports the error
@@ -215,7 +215,7 @@ final class ReadPath {
                 return result;
             }
         }
-        outcomes.complete(result, () -> state.useAtOnce(store -> store.readInMemory(evaluation)));
+        outcomes.complete(result, () -> state.tryUse(store -> store.readInMemory(evaluation)));
         if (!result.isDone()) {
             small.add(newestOf, evaluation, result);
         }
@@ -241,7 +241,7 @@ final class ReadPath {
             if (failure == null) {
                 read.run();
             } else {
-                result.completeExceptionally(Refusals.of(failure));
+                result.completeExceptionally(ExceptionMapper.of(failure));
             }
         });
     }

@@ -2,7 +2,7 @@ package io.quorlite.datastore;
 
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.history.StorePosition;
-import io.quorlite.integrity.Verdict;
+import io.quorlite.integrity.HashVerdict;
 import io.quorlite.replication.Replication;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import java.io.IOException;
@@ -40,9 +40,9 @@ final class Rebuild implements AutoCloseable {
      * How long a member that diverges again waits for the next snapshot, as a multiple of the last transfer's duration.
      * Otherwise a bug that causes divergence would keep the other members busy forever.
      */
-    private static final long REST = 9;
+    private static final long BACKOFF_FACTOR = 9;
 
-    private static final long LOOK_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
     /** The services that are suspended during a rebuild and resumed with the new database. */
@@ -51,7 +51,7 @@ final class Rebuild implements AutoCloseable {
         void suspend(DatastoreException reason);
 
         /** Reports the corruption to the other members. Called on the rebuild thread. */
-        void tell();
+        void report();
 
         /** Resumes the services on the new database. No entries are applied during this call. */
         void resume();
@@ -62,11 +62,11 @@ final class Rebuild implements AutoCloseable {
 
     private final String name;
     private final StoreState state;
-    private final StoreCopies copies;
+    private final StoreSnapshots copies;
     private final AppliedIndex applied;
     private final Replication replication;
     private final BooleanSupplier possible;
-    private final Supplier<CompletableFuture<HashQuestion.Answer>> question;
+    private final Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict;
     private final Service service;
     private final Runnable replaced;
     private final Consumer<Throwable> fatal;
@@ -74,23 +74,23 @@ final class Rebuild implements AutoCloseable {
     private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // completes with the first rebuild
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    private String obstacle = ""; // the last reason logged; this and restedNanos are the worker's
-    private long restedNanos = System.nanoTime(); // earliest time to repair another divergence
+    private String obstacle = ""; // the last reason logged; this and backoffEndNanos are the worker's
+    private long backoffEndNanos = System.nanoTime(); // earliest time to repair another divergence
 
     /**
      * @param possible whether other members exist that can send a snapshot
-     * @param question requests the leader's verdict on its own and this member's data
+     * @param leaderVerdict requests the leader's verdict on its own and this member's data
      * @param replaced runs after the database was replaced, before any entry is applied to it
      * @param fatal receives errors that must stop the member
      */
     Rebuild(
             String name,
             StoreState state,
-            StoreCopies copies,
+            StoreSnapshots copies,
             AppliedIndex applied,
             Replication replication,
             BooleanSupplier possible,
-            Supplier<CompletableFuture<HashQuestion.Answer>> question,
+            Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict,
             Service service,
             Runnable replaced,
             Consumer<Throwable> fatal) {
@@ -100,7 +100,7 @@ final class Rebuild implements AutoCloseable {
         this.applied = applied;
         this.replication = replication;
         this.possible = possible;
-        this.question = question;
+        this.leaderVerdict = leaderVerdict;
         this.service = service;
         this.replaced = replaced;
         this.fatal = fatal;
@@ -170,8 +170,8 @@ final class Rebuild implements AutoCloseable {
 
     private void run() {
         try {
-            service.tell();
-            while (state.isDamaged()) {
+            service.report();
+            while (state.isCorrupt()) {
                 if (closed) {
                     return;
                 }
@@ -194,7 +194,7 @@ final class Rebuild implements AutoCloseable {
                 fatal.accept(e);
             }
         } finally {
-            atStart.completeExceptionally(Refusals.stopped()); // release any remaining waiter
+            atStart.completeExceptionally(ExceptionMapper.stopped()); // release any remaining waiter
         }
     }
 
@@ -211,8 +211,8 @@ final class Rebuild implements AutoCloseable {
     }
 
     private void pause(long millis) throws InterruptedException {
-        for (long waited = 0; waited < millis && !closed; waited += LOOK_MILLIS) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        for (long waited = 0; waited < millis && !closed; waited += POLL_MILLIS) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
@@ -225,29 +225,29 @@ final class Rebuild implements AutoCloseable {
                 await(replication.transferLeadership(0));
                 return PAUSE_MILLIS;
             }
-            Verdict leader = await(question.get()).leader();
+            HashVerdict leader = await(leaderVerdict.get()).leader();
             if (!isTrusted(leader, voters())) {
-                told(
-                        leader == Verdict.DIFFERENT
+                logObstacle(
+                        leader == HashVerdict.DIFFERENT
                                 ? "the members' data has diverged; see the CORRUPT alarm"
                                 : "the leader is still comparing its data with the other voters'; start any voter that is down");
                 return PAUSE_MILLIS;
             }
-            if (System.nanoTime() - restedNanos < 0 && state.outvoted().isSet()) {
-                told("this member diverged again soon after its last rebuild, so the next one is delayed;"
+            if (System.nanoTime() - backoffEndNanos < 0 && state.outvoted().isSet()) {
+                logObstacle("this member diverged again soon after its last rebuild, so the next one is delayed;"
                         + " check this machine for faults");
                 return PAUSE_MILLIS;
             }
             long least = applied.get();
             long begunNanos = System.nanoTime();
             await(replication.fetchDatabase(
-                    least, copy -> copies.install(copy, keys -> state.replaceDamaged(keys, least))));
+                    least, copy -> copies.install(copy, keys -> state.replaceCorrupt(keys, least))));
             long endedNanos = System.nanoTime();
-            restedNanos = endedNanos + REST * (endedNanos - begunNanos);
+            backoffEndNanos = endedNanos + BACKOFF_FACTOR * (endedNanos - begunNanos);
             return 0;
         } catch (ExecutionException | IOException | RuntimeException e) {
-            Throwable reason = Refusals.unwrap(e);
-            told(String.valueOf(reason.getMessage()));
+            Throwable reason = ExceptionMapper.unwrap(e);
+            logObstacle(String.valueOf(reason.getMessage()));
             return reason instanceof CorruptDatabaseException ? BAD_COPY_PAUSE_MILLIS : PAUSE_MILLIS;
         }
     }
@@ -256,8 +256,8 @@ final class Rebuild implements AutoCloseable {
      * Returns whether the leader's snapshot can be trusted. With at most two voters an unknown verdict suffices: this
      * member's data can no longer be compared, so the leader has the only usable replica.
      */
-    static boolean isTrusted(Verdict leader, long voters) {
-        return leader == Verdict.SOUND || (leader == Verdict.UNKNOWN && voters <= 2);
+    static boolean isTrusted(HashVerdict leader, long voters) {
+        return leader == HashVerdict.SOUND || (leader == HashVerdict.UNKNOWN && voters <= 2);
     }
 
     private long voters() {
@@ -266,7 +266,7 @@ final class Rebuild implements AutoCloseable {
                 .count();
     }
 
-    private void told(String reason) {
+    private void logObstacle(String reason) {
         if (!reason.equals(obstacle)) {
             obstacle = reason;
             log.warn("{} cannot install the leader's snapshot yet: {}", name, reason);
@@ -276,7 +276,7 @@ final class Rebuild implements AutoCloseable {
     private <T> T await(CompletableFuture<T> future) throws ExecutionException, InterruptedException {
         while (true) {
             try {
-                return future.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                return future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 if (closed) {
                     throw new InterruptedException();

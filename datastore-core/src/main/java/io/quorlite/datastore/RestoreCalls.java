@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
+import io.quorlite.backup.BackupChunkReader;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
-import io.quorlite.backup.BackupPieces;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
@@ -12,7 +12,7 @@ import io.quorlite.command.RestoreStep;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.history.StoreFile;
 import io.quorlite.members.ClusterVersion;
-import io.quorlite.members.RollCall;
+import io.quorlite.members.RestorePreflight;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.replication.Member;
@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreCalls {
     /** The size of a chunk. Each chunk is one log entry, so other writes can proceed between chunks. */
-    static final int PIECE_BYTES = 768 << 10;
+    static final int CHUNK_BYTES = 768 << 10;
 
     /** How long members have to confirm that they can load the backup. */
-    static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    static final Duration PREFLIGHT_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long PAUSE_MILLIS = 20;
     private static final long PAUSE_MILLIS_MAX = 1_000;
@@ -55,14 +55,14 @@ final class RestoreCalls {
     private final RestoreProposals steps;
     private final StoreState state;
     private final ReadPath reads;
-    private final RollCall members;
+    private final RestorePreflight preflight;
     private final ClusterVersion version;
-    private final LongFunction<@Nullable DatastoreException> room;
-    private final ReentrantLock underWay = new ReentrantLock();
+    private final LongFunction<@Nullable DatastoreException> spaceCheck;
+    private final ReentrantLock inProgress = new ReentrantLock();
 
     /**
      * @param staging the directory for temporary files
-     * @param room returns the error if disk space is too low to add the given number of bytes, or else null
+     * @param spaceCheck returns the error if disk space is too low to add the given number of bytes, or else null
      */
     RestoreCalls(
             Path staging,
@@ -70,28 +70,28 @@ final class RestoreCalls {
             Proposer proposer,
             StoreState state,
             ReadPath reads,
-            RollCall members,
+            RestorePreflight preflight,
             ClusterVersion version,
-            LongFunction<@Nullable DatastoreException> room) {
+            LongFunction<@Nullable DatastoreException> spaceCheck) {
         this.staging = staging;
         this.replication = replication;
         this.proposer = proposer;
         this.steps = new RestoreProposals(proposer::propose, System::nanoTime);
         this.state = state;
         this.reads = reads;
-        this.members = members;
+        this.preflight = preflight;
         this.version = version;
-        this.room = room;
+        this.spaceCheck = spaceCheck;
     }
 
     /** Implements {@link Datastore#restoreCluster}. */
     long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
-        if (!underWay.tryLock()) {
+        if (!inProgress.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another restore is in progress on this member");
         }
         Path converted = staging.resolve("restore-from-etcd");
         try {
-            if (!EtcdSnapshot.isOne(file)) {
+            if (!EtcdSnapshot.isEtcdSnapshot(file)) {
                 return restoreBackup(file, options, sent);
             }
             // Check first: converting the etcd snapshot takes about its size in local disk space, before the regular
@@ -102,7 +102,7 @@ final class RestoreCalls {
             return restoreBackup(converted, options, sent);
         } finally {
             Files.deleteIfExists(converted);
-            underWay.unlock();
+            inProgress.unlock();
         }
     }
 
@@ -110,7 +110,7 @@ final class RestoreCalls {
         try {
             return version.reaches(0, 2).join();
         } catch (CompletionException e) {
-            throw Refusals.of(e);
+            throw ExceptionMapper.of(e);
         }
     }
 
@@ -129,14 +129,14 @@ final class RestoreCalls {
         boolean loading = false;
         try {
             Staging staged =
-                    send(id, new BackupPieces(file, backup.bytes(), sha256, PIECE_BYTES), backup.bytes(), sent);
+                    send(id, new BackupChunkReader(file, backup.bytes(), sha256, CHUNK_BYTES), backup.bytes(), sent);
             long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
             loading = true;
             boolean taken = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
             require(taken || state.revision() >= revision); // an attempt with a lost response may have been applied
             return revision;
         } catch (CompletionException e) {
-            throw Refusals.of(e);
+            throw ExceptionMapper.of(e);
         } finally {
             if (!loading) {
                 var unused = proposer.propose(new RestoreStep.Drop(id)); // if this is lost, the leader drops it later
@@ -150,7 +150,7 @@ final class RestoreCalls {
         List<String> obstacles = new ArrayList<>();
         try {
             long current = reads.check().join();
-            Map<Long, String> answers = ask(new RollCall.Question(
+            Map<Long, String> answers = ask(new RestorePreflight.Request(
                     ThreadLocalRandom.current().nextLong(), backup.bytes(), backup.schema(), backup.indexBytes()));
             for (Member member : replication.members()) {
                 String answer = answers.get(member.id());
@@ -163,14 +163,14 @@ final class RestoreCalls {
             return new RestorePlan(
                     firstRevision(backup, current, bump),
                     current,
-                    state.countAtOnce(KeyRange.all()),
+                    state.tryCount(KeyRange.all()),
                     backup.clusterId() == 0
                             || backup.clusterId() == state.position().clusterId(),
                     silent,
                     obstacles,
                     StoreContents.of(state.records().list("")));
         } catch (CompletionException e) {
-            throw Refusals.of(e);
+            throw ExceptionMapper.of(e);
         }
     }
 
@@ -207,14 +207,15 @@ final class RestoreCalls {
         }
     }
 
-    private Map<Long, String> ask(RollCall.Question question) {
+    private Map<Long, String> ask(RestorePreflight.Request question) {
         boolean overtaken = false;
         try {
-            members.call(question).join();
-            long end = System.nanoTime() + ANSWER_MAX.toNanos();
+            preflight.call(question).join();
+            long end = System.nanoTime() + PREFLIGHT_TIMEOUT.toNanos();
             while (true) {
-                Map<Long, String> answers = members.answers(question);
-                overtaken = !members.isAsked(question); // check after reading: a newer request may have cleared them
+                Map<Long, String> answers = preflight.responses(question);
+                overtaken =
+                        !preflight.isCurrent(question); // check after reading: a newer request may have cleared them
                 if (overtaken) {
                     throw new DatastoreException(
                             Kind.OVERLOADED,
@@ -227,23 +228,23 @@ final class RestoreCalls {
             }
         } finally {
             if (!overtaken) {
-                var unused = members.end();
+                var unused = preflight.end();
             }
         }
     }
 
-    private Staging send(long id, BackupPieces pieces, long bytes, LongConsumer sent) throws IOException {
+    private Staging send(long id, BackupChunkReader pieces, long bytes, LongConsumer sent) throws IOException {
         try (pieces) {
-            require(steps.take(new RestoreStep.Begin(id, bytes)));
+            require(steps.propose(new RestoreStep.Begin(id, bytes)));
             Staging staged = Staging.of(id, bytes);
             while (pieces.hasNext()) {
                 long begunNanos = System.nanoTime();
-                requireRoom();
+                requireSpace();
                 Bytes piece = pieces.next();
-                RestoreStep step = new RestoreStep.Piece(id, staged.staged(), piece);
+                RestoreStep step = new RestoreStep.Chunk(id, staged.staged(), piece);
                 staged = staged.with(piece);
                 // an attempt with a lost response may have been applied
-                require(steps.take(step) || staged.equals(state.staging()));
+                require(steps.propose(step) || staged.equals(state.staging()));
                 sent.accept(staged.staged());
                 // Pause for as long as the chunk took, to leave capacity for other writes.
                 long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
@@ -254,8 +255,8 @@ final class RestoreCalls {
     }
 
     /** Rechecks the disk space, which clients may have used up since the members confirmed it. */
-    private void requireRoom() {
-        DatastoreException refusal = room.apply(PIECE_BYTES);
+    private void requireSpace() {
+        DatastoreException refusal = spaceCheck.apply(CHUNK_BYTES);
         if (refusal != null) {
             throw refusal;
         }

@@ -17,17 +17,17 @@ import java.util.function.LongSupplier;
  */
 final class RestoreProposals {
     /** How long a chunk is retried, for example while there is no leader. */
-    private static final Duration PIECE_MAX = Duration.ofSeconds(60);
+    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * How long the load step is retried before its outcome counts as unknown. Loading is slow and blocks all other
      * entries.
      */
-    private static final Duration LOAD_MAX = Duration.ofMinutes(10);
+    private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(10);
 
     private static final long PAUSE_MILLIS = 20;
 
-    private static final Set<Kind> PASSING = Set.of(
+    private static final Set<Kind> RETRYABLE = Set.of(
             Kind.NO_LEADER, Kind.LEADER_CHANGED, Kind.OVERLOADED, Kind.OUTCOME_UNKNOWN, Kind.TIMEOUT, Kind.NO_SPACE);
 
     private final Function<RestoreStep, CompletableFuture<Outcome>> log;
@@ -46,8 +46,8 @@ final class RestoreProposals {
      *
      * @return whether the step was accepted as the successor of the previous one
      */
-    boolean take(RestoreStep step) {
-        return take(step, PIECE_MAX);
+    boolean propose(RestoreStep step) {
+        return propose(step, CHUNK_TIMEOUT);
     }
 
     /**
@@ -58,7 +58,7 @@ final class RestoreProposals {
      */
     boolean load(RestoreStep.Load load) {
         try {
-            return take(load, LOAD_MAX);
+            return propose(load, LOAD_TIMEOUT);
         } catch (DatastoreException e) {
             throw new DatastoreException(
                     Kind.OUTCOME_UNKNOWN,
@@ -68,15 +68,15 @@ final class RestoreProposals {
         }
     }
 
-    private boolean take(RestoreStep step, Duration longest) {
+    private boolean propose(RestoreStep step, Duration longest) {
         long end = nanoClock.getAsLong() + longest.toNanos();
         while (true) {
             try {
                 Outcome outcome = log.apply(step).join();
                 return !(outcome instanceof Outcome.Staged staged) || staged.taken();
             } catch (CompletionException e) {
-                DatastoreException refusal = Refusals.of(e);
-                if (!PASSING.contains(refusal.kind()) || nanoClock.getAsLong() - end > 0) {
+                DatastoreException refusal = ExceptionMapper.of(e);
+                if (!RETRYABLE.contains(refusal.kind()) || nanoClock.getAsLong() - end > 0) {
                     throw refusal;
                 }
                 pause(PAUSE_MILLIS);

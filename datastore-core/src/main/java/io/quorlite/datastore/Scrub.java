@@ -49,12 +49,12 @@ final class Scrub {
     /** Schedules the next slice, unless pausing between passes. Call it every {@link #TICK_MILLIS}. */
     void tick() {
         if (rest.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
-            look();
+            scheduleSlice();
         }
     }
 
     /** Schedules the next slice immediately, starting a new pass if the last one is complete. */
-    void look() {
+    void scheduleSlice() {
         try {
             maintenance.execute(this::slice);
         } catch (RejectedExecutionException e) {

@@ -19,7 +19,7 @@ record ServicePause(
         SystemCalls records,
         Alarms alarms,
         CompactionSweep sweep,
-        FormerData formerData,
+        PreRestoreData formerData,
         SqlReplicas sql)
         implements Rebuild.Service {
     @Override
@@ -31,7 +31,7 @@ record ServicePause(
     }
 
     @Override
-    public void tell() {
+    public void report() {
         alarms.tick();
     }
 
@@ -50,6 +50,6 @@ record ServicePause(
     public void resumed() {
         records.changed();
         sweep.wake();
-        formerData.keepLater();
+        formerData.convertInBackground();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * uncached rows of many reads. No read is delayed to form a batch. Thread-safe; does not block.
  */
 final class SmallReads {
-    private static final int TOGETHER_MAX = 64;
+    private static final int BATCH_MAX = 64;
 
     /**
      * A queued read.
@@ -61,7 +61,7 @@ final class SmallReads {
      */
     private void beginWorker() {
         int now = workers.get();
-        while (now == 0 || (now < workersMax && waiting.get() > now * TOGETHER_MAX)) {
+        while (now == 0 || (now < workersMax && waiting.get() > now * BATCH_MAX)) {
             if (workers.compareAndSet(now, now + 1)) {
                 try {
                     pool.execute(this::work);
@@ -83,7 +83,7 @@ final class SmallReads {
     }
 
     private void work() {
-        List<Waiting<?>> batch = new ArrayList<>(TOGETHER_MAX);
+        List<Waiting<?>> batch = new ArrayList<>(BATCH_MAX);
         while (take(batch)) {
             answer(batch);
             batch.clear();
@@ -95,7 +95,7 @@ final class SmallReads {
     }
 
     private boolean take(List<Waiting<?>> batch) {
-        while (batch.size() < TOGETHER_MAX) {
+        while (batch.size() < BATCH_MAX) {
             Waiting<?> one = queue.poll();
             if (one == null) {
                 break;
@@ -118,7 +118,7 @@ final class SmallReads {
     }
 
     private <T> void tryInMemory(Waiting<T> one) {
-        outcomes.complete(one.result(), () -> state.useAtOnce(store -> store.readInMemory(one.evaluation())));
+        outcomes.complete(one.result(), () -> state.tryUse(store -> store.readInMemory(one.evaluation())));
     }
 
     /**

@@ -21,8 +21,8 @@ record SqlParts(
         SqlReplicas replicas,
         Databases databases,
         LeaderSessions leaderSessions,
-        SqlFiles files,
-        StoreCopies copies,
+        SqlExports files,
+        StoreSnapshots copies,
         SqlRebuild rebuild) {
     /** The time limit for a write statement. Every other member needs as long to apply it. */
     private static final Duration STATEMENT_MAX = Duration.ofSeconds(30);
@@ -36,14 +36,14 @@ record SqlParts(
             ClusterVersion version,
             HealthParts health,
             NodeThreads threads,
-            Surroundings surroundings,
+            MemberEnvironment surroundings,
             NodeFailure failure) {
         long timeoutNanos = config.requestTimeout().toNanos();
         LongSupplier seeds = surroundings.random();
         SqlDatabases all = new SqlDatabases(
                 directory.sqlDatabases(),
-                new SqlDatabase.Surroundings(
-                        new ProposedRounds(log.proposer(), threads.sql(), threads.timer()),
+                new SqlDatabase.Environment(
+                        new CommitGroupProposer(log.proposer(), threads.sql(), threads.timer()),
                         timeoutNanos,
                         STATEMENT_MAX.toNanos(),
                         System::currentTimeMillis,
@@ -51,14 +51,14 @@ record SqlParts(
                         health::sqlRefusal,
                         threads.sql(),
                         failure::stop,
-                        health.logRoom()));
+                        health.applySpace()));
         all.quota().set(config.sqlQuotaBytes());
-        SqlFiles files = new SqlFiles(health.disk(), directory.staging(), surroundings.nanoClock());
+        SqlExports files = new SqlExports(health.disk(), directory.staging(), surroundings.nanoClock());
         Databases databases = new Databases(
                 config.name(),
                 records,
                 version,
-                new SuccessiveChanges("SQL databases", timeoutNanos, surroundings.nanoClock()),
+                new SerialChanges("SQL databases", timeoutNanos, surroundings.nanoClock()),
                 all,
                 log.barriers(),
                 threads.timer(),
@@ -66,20 +66,21 @@ record SqlParts(
                 () -> log.status().isLeader(),
                 () -> log.replication().status().isLeader(),
                 log.replication()::canFetchDatabase,
-                () -> new LeaderLine(log.replication(), directory.identity().memberId(), config.requestTimeout()));
+                () -> new LeaderSqlTransport(
+                        log.replication(), directory.identity().memberId(), config.requestTimeout()));
         return new SqlParts(
                 new SqlReplicas(state, all),
                 databases,
-                new LeaderSessions(log.replication(), (id, create) -> databases.ofThisMember(id)),
+                new LeaderSessions(log.replication(), (id, create) -> databases.leaderSource(id)),
                 files,
-                new StoreCopies(state, all, log.replication()::canFetchDatabase),
+                new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(
                         config.name(),
                         state,
                         log.applied(),
                         log.replication(),
                         all,
-                        new DifferingResults(log.replication(), records, all),
+                        new DivergenceVotes(log.replication(), records, all),
                         threads.sql()));
     }
 }

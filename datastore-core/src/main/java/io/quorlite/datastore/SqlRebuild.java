@@ -8,7 +8,7 @@ import io.quorlite.sql.ResultDifference;
 import io.quorlite.sql.SqlDatabase;
 import io.quorlite.sql.SqlDatabases;
 import io.quorlite.sql.SqlFile;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class SqlRebuild implements AutoCloseable {
     static final long TICK_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(SqlRebuild.class);
-    private static final long LOOK_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
     /**
      * The minimum time between leadership transfers. The next leader may need a snapshot too, and must not cause
@@ -49,9 +49,9 @@ final class SqlRebuild implements AutoCloseable {
     private final AppliedIndex applied;
     private final Replication replication;
     private final SqlDatabases databases;
-    private final DifferingResults results;
+    private final DivergenceVotes results;
     private final Executor threads;
-    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
     // this and obstacle are used only by the running attempt
@@ -67,7 +67,7 @@ final class SqlRebuild implements AutoCloseable {
             AppliedIndex applied,
             Replication replication,
             SqlDatabases databases,
-            DifferingResults results,
+            DivergenceVotes results,
             Executor threads) {
         this.name = name;
         this.state = state;
@@ -91,14 +91,14 @@ final class SqlRebuild implements AutoCloseable {
         if (state.outOfService() != null) {
             return; // a full snapshot will replace all databases
         }
-        results.look();
+        results.poll();
         boolean due =
-                !databases.needingCopies().isEmpty() || !databases.lackingRoom().isEmpty();
-        if (due && !closed && underWay.compareAndSet(false, true)) {
+                !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
+        if (due && !closed && running.compareAndSet(false, true)) {
             try {
                 threads.execute(this::run);
             } catch (RejectedExecutionException e) {
-                underWay.set(false); // the member is closing
+                running.set(false); // the member is closing
             }
         }
     }
@@ -110,25 +110,25 @@ final class SqlRebuild implements AutoCloseable {
         } catch (InterruptedException e) {
             log.debug("{} is closing", name);
         } catch (ExecutionException | IOException | RuntimeException e) {
-            told(String.valueOf(Refusals.unwrap(e).getMessage()));
+            logObstacle(String.valueOf(ExceptionMapper.unwrap(e).getMessage()));
         } finally {
-            underWay.set(false);
+            running.set(false);
         }
     }
 
     private void attempt() throws IOException, InterruptedException, ExecutionException {
         Set<Long> wanted = new TreeSet<>();
-        for (long id : databases.needingCopies()) {
-            if (!goesOn(id)) {
+        for (long id : databases.needingSnapshots()) {
+            if (!canContinue(id)) {
                 wanted.add(id);
             }
         }
-        boolean refusing = takeUp(wanted)
+        boolean refusing = resumePaused(wanted)
                 || !wanted.isEmpty()
                 // also during an open vote, which can last long if a voter is down
-                || !databases.needingCopies().isEmpty();
+                || !databases.needingSnapshots().isEmpty();
         if (refusing && replication.canFetchDatabase() && replication.status().isLeader()) {
-            handOver();
+            transferLeadership();
             return;
         }
         if (wanted.isEmpty()) {
@@ -136,7 +136,7 @@ final class SqlRebuild implements AutoCloseable {
         }
         if (!replication.canFetchDatabase()) {
             throw new IOException(
-                    databases.lackingRoom().isEmpty()
+                    databases.paused().isEmpty()
                             ? "there is no other voter to send a snapshot"
                             : "there is no other voter to send a snapshot; restart this member to replay the missing"
                                     + " writes from its Raft log");
@@ -148,7 +148,7 @@ final class SqlRebuild implements AutoCloseable {
      * Returns true if the database needs no snapshot, or the divergence vote is still open. Resumes the database if it
      * won the vote.
      */
-    private boolean goesOn(long id) throws IOException {
+    private boolean canContinue(long id) throws IOException {
         SqlDatabase database = databases.get(id);
         ResultDifference difference = database == null ? null : database.difference();
         if (database == null || difference == null) {
@@ -158,7 +158,7 @@ final class SqlRebuild implements AutoCloseable {
         if (verdict != Verdict.OWN) {
             return verdict == Verdict.OPEN;
         }
-        if (!database.keepsUndone()) {
+        if (!database.hasAllUnapplied()) {
             // Wait for a new term, because the diverged leader may not know yet that it lost the vote. The next leader
             // either has the majority's result or refuses to send snapshots.
             return replication.status().term() <= difference.term();
@@ -169,7 +169,7 @@ final class SqlRebuild implements AutoCloseable {
                 name,
                 Long.toHexString(id),
                 difference.sequence());
-        databases.goOn(id, difference);
+        databases.resumeOverrulingLeader(id, difference);
         return true;
     }
 
@@ -179,15 +179,15 @@ final class SqlRebuild implements AutoCloseable {
      * @param wanted receives the ids of databases that discarded their unapplied commit groups and so need a snapshot
      * @return whether any database still lacks space
      */
-    private boolean takeUp(Set<Long> wanted) throws IOException {
+    private boolean resumePaused(Set<Long> wanted) throws IOException {
         boolean roomless = false;
-        for (long id : databases.lackingRoom()) {
+        for (long id : databases.paused()) {
             SqlDatabase database = databases.get(id);
-            if (database == null || !database.hasMoreRoom()) {
+            if (database == null || !database.isResumeDue()) {
                 roomless = true;
-            } else if (database.keepsUndone()) {
+            } else if (database.hasAllUnapplied()) {
                 log.info("{} resumes its paused SQL database {}", name, Long.toHexString(id));
-                databases.takeUp(id);
+                databases.resume(id);
             } else {
                 wanted.add(id);
             }
@@ -199,7 +199,7 @@ final class SqlRebuild implements AutoCloseable {
      * Transfers leadership round-robin. Otherwise two members with incomplete replicas could alternate forever and skip
      * an intact third.
      */
-    private void handOver() throws InterruptedException, ExecutionException {
+    private void transferLeadership() throws InterruptedException, ExecutionException {
         if (System.nanoTime() - handedOverNanos < HANDOVER_NANOS) {
             return;
         }
@@ -229,17 +229,17 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     private void install(Path copy, Set<Long> wanted) throws IOException {
-        Bundle bundle = state.behind(copy);
+        Bundle bundle = state.sqlBundleOf(copy);
         long index = state.appliedIndexOf(copy);
         for (long id : wanted) {
             String part = Long.toHexString(id);
             if (!bundle.names().contains(part)) {
                 continue; // dropped meanwhile
             }
-            Path coming = databases.coming(id);
+            Path coming = databases.stagingPath(id);
             try {
                 bundle.extract(copy, part, coming);
-                long rounds = SqlFile.verify(coming, Pace.beside(applied::get));
+                long rounds = SqlFile.verify(coming, Throttle.whileWriting(applied::get));
                 databases.renew(id, coming, index);
                 log.info("{} installed the leader's snapshot of SQL database {} rounds={}", name, part, rounds);
                 done.incrementAndGet();
@@ -250,7 +250,7 @@ final class SqlRebuild implements AutoCloseable {
         Files.deleteIfExists(copy);
     }
 
-    private void told(String reason) {
+    private void logObstacle(String reason) {
         if (!reason.equals(obstacle)) {
             obstacle = reason;
             log.warn("{} cannot install the leader's snapshot of its SQL databases yet: {}", name, reason);
@@ -260,7 +260,7 @@ final class SqlRebuild implements AutoCloseable {
     private <T> void await(CompletableFuture<T> future) throws ExecutionException, InterruptedException {
         while (true) {
             try {
-                var unused = future.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             } catch (TimeoutException e) {
                 if (closed) {

@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
 import io.quorlite.command.CommandCodec;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.Proposal;
-import io.quorlite.command.SqlRound;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.sql.SqlDatabases;
 import java.io.IOException;
@@ -17,12 +17,12 @@ import java.io.UncheckedIOException;
  * {@link #persist}, {@link #closeIdle} and {@link #stop}.
  */
 final class SqlReplicas implements AutoCloseable {
-    private static final long WHOLE = Long.MAX_VALUE;
+    private static final long CAUGHT_UP = Long.MAX_VALUE;
 
     private final StoreState state;
     private final SqlDatabases databases;
     private long stored; // the key-value store's applied index at begin()
-    private volatile long complete = WHOLE;
+    private volatile long complete = CAUGHT_UP;
     private boolean swept;
 
     SqlReplicas(StoreState state, SqlDatabases databases) {
@@ -32,13 +32,13 @@ final class SqlReplicas implements AutoCloseable {
 
     /** Opens the databases and determines the index to replay from. Call it before replication starts or restarts. */
     void begin() throws IOException {
-        if (state.isDamaged()) {
+        if (state.isCorrupt()) {
             return; // the placeholder store lists no databases; called again after the snapshot
         }
         swept = false;
         stored = state.position().appliedIndex();
-        long index = databases.begin(state.sqlRounds(), stored);
-        complete = index < stored ? index : WHOLE;
+        long index = databases.begin(state.sqlCommitGroups(), stored);
+        complete = index < stored ? index : CAUGHT_UP;
     }
 
     /**
@@ -57,13 +57,13 @@ final class SqlReplicas implements AutoCloseable {
     }
 
     /** Replays to the SQL databases an entry that the key-value store has already applied. */
-    void again(CommittedEntry entry) {
+    void replay(CommittedEntry entry) {
         if (entry.index() <= complete) {
             return;
         }
         if (entry.data().length > 0) {
             for (Proposal proposal : CommandCodec.decode(entry.data())) {
-                SqlRound round = SqlRound.in(proposal.command(), entry.term());
+                CommitGroup round = CommitGroup.in(proposal.command(), entry.term());
                 if (round != null) {
                     databases.apply(round, CommandCost.bytes(round), entry.index(), entry.term());
                 }
@@ -75,31 +75,31 @@ final class SqlReplicas implements AutoCloseable {
     private void reached(long index) {
         if (index < stored) {
             complete = index;
-            databases.passed(index);
+            databases.dispatched(index);
         } else {
-            databases.require(state.sqlRounds(), stored);
-            databases.passed(stored);
-            complete = WHOLE;
+            databases.require(state.sqlCommitGroups(), stored);
+            databases.dispatched(stored);
+            complete = CAUGHT_UP;
         }
     }
 
     /** Passes a batch that the key-value store has just applied on to the SQL databases. */
     void applied(ApplyBatch batch) {
-        if (complete != WHOLE) {
+        if (complete != CAUGHT_UP) {
             reached(stored); // no more entries will be replayed
         }
-        for (ApplyBatch.Round each : batch.rounds()) {
+        for (ApplyBatch.OrderedCommitGroup each : batch.commitGroups()) {
             databases.apply(each.round(), each.bytes(), each.index(), each.term());
         }
         if (batch.changesDatabases()) {
             try {
                 state.save(); // persist the drop in the key-value store before deleting the file
-                databases.settle(state.sqlRounds().keySet());
+                databases.reconcile(state.sqlCommitGroups().keySet());
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot create or drop an SQL database", e);
             }
         }
-        databases.passed(batch.lastIndex());
+        databases.dispatched(batch.lastIndex());
         if (!swept) {
             swept = true;
             sweep();
@@ -117,7 +117,7 @@ final class SqlReplicas implements AutoCloseable {
     /** Reopens the databases after the key-value store was replaced by a snapshot or backup. */
     void replaced() throws IOException {
         begin();
-        if (complete != WHOLE) {
+        if (complete != CAUGHT_UP) {
             reached(stored); // entries covered by the snapshot are not replayed
         }
     }

@@ -1,12 +1,12 @@
 package io.quorlite.datastore;
 
-import io.quorlite.bundle.DamagedBundleException;
+import io.quorlite.bundle.CorruptBundleException;
 import io.quorlite.directory.MemberIdentity;
 import io.quorlite.disk.DiskSpace;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.history.CopiedDatabase;
 import io.quorlite.history.StorePosition;
-import io.quorlite.integrity.Verdict;
+import io.quorlite.integrity.HashVerdict;
 import io.quorlite.members.RoleKeeper;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.DatabaseCopy;
@@ -52,20 +52,20 @@ final class StoreReplica implements Replica {
     private final WatchHub hub;
     private final Proposer proposer;
     private final LeaseKeeper leases;
-    private final OrderedChanges changes;
+    private final MembershipRequestHandler changes;
     private final SystemCalls records;
-    private final Tokens tokens;
+    private final AuthTokens tokens;
     private final RoleKeeper roles;
     private final CompactionSweep sweep;
-    private final FormerData formerData;
+    private final PreRestoreData formerData;
     private final Executor timer;
     private final DiskSpace disk;
     private final HeapLimits heap;
-    private final ApplyCounts counts;
+    private final ApplyMetrics counts;
     private final Integrity integrity;
     private final SqlReplicas sql;
     private final LeaderSessions sqlSessions;
-    private final StoreCopies copies;
+    private final StoreSnapshots copies;
     private final Consumer<Throwable> fatal;
     private volatile @Nullable Thread applying;
 
@@ -81,12 +81,12 @@ final class StoreReplica implements Replica {
             LeaseKeeper leases,
             GroupParts group,
             SystemCalls records,
-            Tokens tokens,
+            AuthTokens tokens,
             CompactionSweep sweep,
-            FormerData formerData,
+            PreRestoreData formerData,
             Executor timer,
             HealthParts health,
-            ApplyCounts counts,
+            ApplyMetrics counts,
             Integrity integrity,
             SqlParts sql,
             Consumer<Throwable> fatal) {
@@ -133,7 +133,7 @@ final class StoreReplica implements Replica {
         sql.logBegins(index);
     }
 
-    ApplyCounts counts() {
+    ApplyMetrics counts() {
         return counts;
     }
 
@@ -152,9 +152,9 @@ final class StoreReplica implements Replica {
         }
         applying = Thread.currentThread();
         try {
-            applyAndTell(entries);
+            applyAndNotify(entries);
         } catch (CorruptDatabaseException | DatastoreException e) {
-            if (!integrity.isMended(e)) {
+            if (!integrity.tryRepair(e)) {
                 throw e;
             }
         } finally {
@@ -162,13 +162,13 @@ final class StoreReplica implements Replica {
         }
     }
 
-    private void applyAndTell(List<CommittedEntry> entries) {
+    private void applyAndNotify(List<CommittedEntry> entries) {
         long known = applied.get();
         for (CommittedEntry entry : entries) {
             if (entry.index() > known) {
                 break;
             }
-            sql.again(entry);
+            sql.replay(entry);
         }
         Iterator<CommittedEntry> fresh =
                 entries.stream().filter(entry -> entry.index() > known).iterator();
@@ -178,9 +178,9 @@ final class StoreReplica implements Replica {
             long begunNanos = System.nanoTime();
             state.write(batch);
             counts.batchTook(System.nanoTime() - begunNanos);
-            batch.followed().forEach(this::follow);
+            batch.nonWriteOutcomes().forEach(this::follow);
             sql.applied(batch);
-            if (batch.isLoading()) {
+            if (batch.restoresBackup()) {
                 load();
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
@@ -188,7 +188,7 @@ final class StoreReplica implements Replica {
                 state.save(); // a listener may stop this member, and the next start must see the cause
                 records.changed();
             }
-            batch.answered().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
+            batch.entryResults().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
         }
     }
 
@@ -214,7 +214,7 @@ final class StoreReplica implements Replica {
         hub.reset(state.revision());
         leases.resume();
         sweep.wake();
-        formerData.keepLater();
+        formerData.convertInBackground();
     }
 
     /**
@@ -291,7 +291,7 @@ final class StoreReplica implements Replica {
         try {
             return Math.min(state.persist(), sql.persist());
         } catch (CorruptDatabaseException e) {
-            if (integrity.isMended(e)) {
+            if (integrity.tryRepair(e)) {
                 return 0;
             }
             throw e;
@@ -318,7 +318,7 @@ final class StoreReplica implements Replica {
     }
 
     private void requireUndisputed() throws IOException {
-        if (integrity.check().verdict() == Verdict.DIFFERENT) {
+        if (integrity.check().verdict() == HashVerdict.DIFFERENT) {
             throw new IOException(
                     "the members' data has diverged, and no snapshots are sent until that is resolved; see"
                             + " the CORRUPT alarm");
@@ -333,7 +333,7 @@ final class StoreReplica implements Replica {
     public void install(Path copy) throws IOException {
         try {
             replaceBy(copy);
-        } catch (CorruptDatabaseException | DamagedBundleException e) {
+        } catch (CorruptDatabaseException | CorruptBundleException e) {
             throw new IOException("the snapshot that this member received is corrupt: " + e.getMessage());
         }
     }
@@ -342,7 +342,7 @@ final class StoreReplica implements Replica {
         if (state.outOfService() != null) {
             copies.install(
                     copy,
-                    keys -> state.replaceDamaged(
+                    keys -> state.replaceCorrupt(
                             keys, applied.get())); // the member lags beyond the start of the leader's log
             sql.replaced();
             StorePosition replaced = state.position();
@@ -371,7 +371,7 @@ final class StoreReplica implements Replica {
         integrity.replaced();
         records.changed();
         sweep.wake();
-        formerData.keepLater(); // the snapshot may have had a restore pending
+        formerData.convertInBackground(); // the snapshot may have had a restore pending
     }
 
     @Override
@@ -382,15 +382,15 @@ final class StoreReplica implements Replica {
     @Override
     public CompletableFuture<byte[]> answer(byte[] question) {
         try {
-            if (HashQuestion.isOne(question)) {
-                return CompletableFuture.completedFuture(integrity.check().answer(HashQuestion.decode(question)));
+            if (HashRequest.matches(question)) {
+                return CompletableFuture.completedFuture(integrity.check().answer(HashRequest.decode(question)));
             }
-            if (SqlQuestion.isOne(question)) {
-                return sqlSessions.answer(SqlQuestion.decode(question));
+            if (ForwardedSqlRequest.matches(question)) {
+                return sqlSessions.answer(ForwardedSqlRequest.decode(question));
             }
-            return MemberOrder.isOne(question)
-                    ? changes.answer(MemberOrder.decode(question))
-                    : leases.answer(LeaderQuestion.decode(question));
+            return MembershipRequest.matches(question)
+                    ? changes.answer(MembershipRequest.decode(question))
+                    : leases.answer(LeaseRequest.decode(question));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -2,8 +2,8 @@ package io.quorlite.datastore;
 
 import io.quorlite.auth.AuthState;
 import io.quorlite.bundle.Bundle;
+import io.quorlite.directory.DivergedMarker;
 import io.quorlite.directory.MemberIdentity;
-import io.quorlite.directory.OutvotedMark;
 import io.quorlite.history.CopiedDatabase;
 import io.quorlite.history.IndexSize;
 import io.quorlite.history.Store;
@@ -12,7 +12,7 @@ import io.quorlite.lease.LeaseTable;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseSize;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.statemachine.KvStateMachine;
 import io.quorlite.statemachine.Staging;
 import io.quorlite.system.SystemRecord;
@@ -54,8 +54,8 @@ final class StoreState implements AutoCloseable {
     private final long clusterId;
     private final int readConnections;
     private final Consumer<Throwable> fatal;
-    private final OutvotedMark outvoted;
-    private final StandIn standIn;
+    private final DivergedMarker outvoted;
+    private final PlaceholderDatabase standIn;
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
     private volatile Opened opened;
@@ -64,7 +64,7 @@ final class StoreState implements AutoCloseable {
     private volatile @Nullable DatastoreException outOfService;
     private volatile boolean damaged;
     private boolean gone; // old database closed, new one not yet open; guarded by both locks
-    private @Nullable CorruptDatabaseException damageAtStart;
+    private @Nullable CorruptDatabaseException corruptionAtStart;
     private volatile @Nullable StorePosition lastKnown; // position of a database that was corrupt at startup
 
     /**
@@ -97,8 +97,8 @@ final class StoreState implements AutoCloseable {
         this.clusterId = clusterId;
         this.readConnections = readConnections;
         this.fatal = fatal;
-        this.outvoted = OutvotedMark.of(file, clusterId);
-        this.standIn = new StandIn(file);
+        this.outvoted = DivergedMarker.of(file, clusterId);
+        this.standIn = new PlaceholderDatabase(file);
         standIn.delete();
         this.opened = replaceable ? openReplaceable() : openStore(file);
     }
@@ -106,7 +106,7 @@ final class StoreState implements AutoCloseable {
     private Opened openReplaceable() throws IOException {
         try {
             if (outvoted.isSet()) {
-                throw OutvotedMark.damage();
+                throw DivergedMarker.exception();
             }
             return openStore(file);
         } catch (CorruptDatabaseException damage) {
@@ -114,7 +114,7 @@ final class StoreState implements AutoCloseable {
             if (position == null || position.clusterId() != clusterId) {
                 throw damage;
             }
-            damageAtStart = damage;
+            corruptionAtStart = damage;
             lastKnown = position;
             takeOutOfService(Rebuild.outOfService());
             return openStore(standIn.file());
@@ -122,12 +122,12 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Returns the corruption found when the database was opened, or null if there was none. */
-    @Nullable CorruptDatabaseException damageAtStart() {
-        return damageAtStart;
+    @Nullable CorruptDatabaseException corruptionAtStart() {
+        return corruptionAtStart;
     }
 
     /** Returns the marker file that records that the database has diverged. */
-    OutvotedMark outvoted() {
+    DivergedMarker outvoted() {
         return outvoted;
     }
 
@@ -150,7 +150,7 @@ final class StoreState implements AutoCloseable {
      * Works like {@link #use} but never waits. Returns null if the database is being replaced, or if {@code use}
      * returns null.
      */
-    <T> @Nullable T useAtOnce(Function<Store, @Nullable T> use) {
+    <T> @Nullable T tryUse(Function<Store, @Nullable T> use) {
         if (!swapping.readLock().tryLock()) {
             return null;
         }
@@ -165,7 +165,7 @@ final class StoreState implements AutoCloseable {
     /**
      * Returns the number of live keys in {@code range} without waiting, or 0 if the database is currently unavailable.
      */
-    long countAtOnce(KeyRange range) {
+    long tryCount(KeyRange range) {
         if (!swapping.readLock().tryLock()) {
             return 0;
         }
@@ -260,7 +260,7 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Returns whether the database is corrupt and has not been replaced yet. */
-    boolean isDamaged() {
+    boolean isCorrupt() {
         return damaged;
     }
 
@@ -270,7 +270,7 @@ final class StoreState implements AutoCloseable {
      *
      * @param leastIndex the minimum applied index of the snapshot, because the log may be compacted up to there
      */
-    void replaceDamaged(Path copy, long leastIndex) throws IOException {
+    void replaceCorrupt(Path copy, long leastIndex) throws IOException {
         StorePosition position = stores.position(copy);
         if (position != null && position.appliedIndex() < leastIndex) {
             throw new IOException("the snapshot is too old: it ends at log index " + position.appliedIndex()
@@ -280,7 +280,7 @@ final class StoreState implements AutoCloseable {
         swapping.writeLock().lock();
         try {
             if (closed || failed) {
-                throw Refusals.stopped();
+                throw ExceptionMapper.stopped();
             }
             if (!gone) {
                 opened.store.abandon();
@@ -344,7 +344,7 @@ final class StoreState implements AutoCloseable {
                 return 0;
             }
             if (closed || failed || gone) {
-                throw Refusals.stopped();
+                throw ExceptionMapper.stopped();
             }
             return opened.store.persist();
         } finally {
@@ -354,7 +354,7 @@ final class StoreState implements AutoCloseable {
 
     /** Sets whether the database keeps its WAL small to save disk space, or sizes it for speed. */
     void spareDisk(boolean little) {
-        write((store, machine) -> store.spareDisk(little));
+        write((store, machine) -> store.minimizeDiskUse(little));
     }
 
     /** Writes a snapshot of the key-value database that includes everything applied before the call. */
@@ -371,8 +371,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Returns the index of the SQL databases that are appended to a snapshot file. */
-    Bundle behind(Path copy) throws IOException {
-        return stores.behind(copy);
+    Bundle sqlBundleOf(Path copy) throws IOException {
+        return stores.appendedDatabases(copy);
     }
 
     /** Returns the applied index of a snapshot's key-value database, or 0 if it cannot be read. */
@@ -402,7 +402,7 @@ final class StoreState implements AutoCloseable {
 
     /** Verifies a snapshot as its receiver would, throttled so as not to slow down other work. */
     void verify(Path copy) throws IOException {
-        stores.verify(copy, Pace.beside(() -> position().appliedIndex()));
+        stores.verify(copy, Throttle.whileWriting(() -> position().appliedIndex()));
     }
 
     /** Returns the users and roles, at least as recent as any visible key. */
@@ -419,8 +419,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Returns the number of commit groups of each SQL database, by database id. Only for the apply thread. */
-    SortedMap<Long, Long> sqlRounds() {
-        return opened.machine.sqlRounds();
+    SortedMap<Long, Long> sqlCommitGroups() {
+        return opened.machine.commitGroupCounts();
     }
 
     /** Returns the state of the backup being staged for a restore, or null if there is none. */
@@ -460,7 +460,7 @@ final class StoreState implements AutoCloseable {
     private void requireOpen() {
         requireService();
         if (gone) {
-            throw Refusals.stopped();
+            throw ExceptionMapper.stopped();
         }
     }
 
@@ -470,7 +470,7 @@ final class StoreState implements AutoCloseable {
      */
     private void requireService() {
         if (closed || failed) {
-            throw Refusals.stopped();
+            throw ExceptionMapper.stopped();
         }
         DatastoreException reason = outOfService;
         if (reason != null) {

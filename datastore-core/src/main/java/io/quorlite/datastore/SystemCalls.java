@@ -46,12 +46,12 @@ final class SystemCalls implements SystemRecords {
 
     @Override
     public CompletableFuture<Void> sync() {
-        return Refusals.translated(barriers.pass());
+        return ExceptionMapper.translated(barriers.pass());
     }
 
     @Override
     public CompletableFuture<Boolean> commit(SystemTxn txn) {
-        return Refusals.translated(
+        return ExceptionMapper.translated(
                 proposer.propose(new Command.SystemWrite(txn)).thenApply(SystemCalls::isApplied));
     }
 

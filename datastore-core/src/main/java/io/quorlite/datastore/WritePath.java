@@ -35,7 +35,7 @@ final class WritePath {
     /** Applying one write may scan this much, or the database twice if that is more. Every member stalls during the scan. */
     private static final long SCANNED_BYTES_MAX = 1L << 30;
 
-    private final NamedCommands commands;
+    private final AuthenticatedProposer commands;
     private final LogParts log;
     private final StoreState state;
     private final ReadPath reads;
@@ -45,7 +45,7 @@ final class WritePath {
     private final HealthParts health;
 
     WritePath(
-            NamedCommands commands,
+            AuthenticatedProposer commands,
             LogParts log,
             StoreState state,
             ReadPath reads,
@@ -81,7 +81,7 @@ final class WritePath {
         CompletableFuture<Long> compacted =
                 propose(caller, new Command.Compact(revision), outcome -> ((Outcome.Compacted) outcome).revision());
         return physical
-                ? Refusals.translated(
+                ? ExceptionMapper.translated(
                         compacted.thenCompose(current -> sweep.swept().thenApply(gone -> current)))
                 : compacted;
     }
@@ -120,7 +120,7 @@ final class WritePath {
         try {
             TxnValidator.validate(txn, config.operationsMax());
         } catch (InvalidRequestException e) {
-            return CompletableFuture.failedFuture(Refusals.ofRequest(e));
+            return CompletableFuture.failedFuture(ExceptionMapper.ofRequest(e));
         }
         long bytes = CommandCost.payloadBytes(txn);
         if (bytes > config.requestBytesMax()) {
@@ -128,7 +128,7 @@ final class WritePath {
                     Kind.REQUEST_TOO_LARGE,
                     "the request has " + bytes + " bytes; the limit is " + config.requestBytesMax());
         }
-        long changes = ChangeCount.atMost(txn, state::countAtOnce);
+        long changes = ChangeCount.atMost(txn, state::tryCount);
         if (changes > Revision.SUB_LIMIT) {
             return refused(
                     Kind.REQUEST_TOO_LARGE,
@@ -148,7 +148,7 @@ final class WritePath {
     }
 
     private long scanBytes(KeyRange range, boolean values) {
-        long keys = state.countAtOnce(range);
+        long keys = state.tryCount(range);
         return Math.min(
                 ResultMemory.bytesOf(keys, values ? keys * config.requestBytesMax() : 0),
                 state.size().inUseBytes());
@@ -159,7 +159,7 @@ final class WritePath {
      * kube-apiserver's single-key transactions.
      */
     private boolean mayExceedResultMemory(Txn txn) {
-        long rows = WriteReads.rowsAtMost(txn, state::countAtOnce);
+        long rows = WriteReads.rowsAtMost(txn, state::tryCount);
         long rowBytesMax = Math.min(config.requestBytesMax(), state.size().inUseBytes());
         return ResultMemory.bytesOf(rows, rows * rowBytesMax)
                 > health.index().heap().resultBytes();
@@ -171,7 +171,7 @@ final class WritePath {
      */
     private <T> CompletableFuture<T> proposeIfResultFits(
             Txn txn, Caller caller, Supplier<CompletableFuture<T>> proposal) {
-        return Refusals.translated(reads.measure(WriteReads.of(txn), caller)
+        return ExceptionMapper.translated(reads.measure(WriteReads.of(txn), caller)
                 .handle((revision, failure) ->
                         failure instanceof DatastoreException e && (e.isResultTooLarge() || e.kind() == Kind.OVERLOADED)
                                 ? CompletableFuture.<T>failedFuture(e)
@@ -190,15 +190,15 @@ final class WritePath {
             return CompletableFuture.failedFuture(refusal);
         }
         CompletableFuture<T> answered = new CompletableFuture<>();
-        health.disk().taken(growth);
+        health.disk().writeStarted(growth);
         health.index().proposed(indexGrowth);
         commands.propose(caller, command).whenComplete((outcome, failure) -> {
             health.disk().answered(growth);
             health.index().answered(indexGrowth);
             if (failure != null) {
-                answered.completeExceptionally(Refusals.answer(failure));
+                answered.completeExceptionally(ExceptionMapper.ofAuthorized(failure));
             } else if (outcome instanceof Outcome.Refused refused) {
-                answered.completeExceptionally(Refusals.ofMvcc(refused.reason()));
+                answered.completeExceptionally(ExceptionMapper.ofMvcc(refused.reason()));
             } else if (outcome instanceof Outcome.ResultDropped dropped) {
                 answered.completeExceptionally(resultDropped(dropped));
             } else if (outcome instanceof Outcome.Denied denied) {
@@ -238,7 +238,7 @@ final class WritePath {
                     Kind.NO_SPACE,
                     "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed");
         }
-        if (!health.quota().takes(state.size().inUseBytes(), growth)) {
+        if (!health.quota().admits(state.size().inUseBytes(), growth)) {
             return new DatastoreException(
                     Kind.NO_SPACE,
                     "the database has reached its quota of " + health.quota().bytes() + " bytes");
@@ -246,7 +246,7 @@ final class WritePath {
         StorePosition position = state.position();
         DatastoreException noHeap =
                 health.index().refusal(indexGrowth, position.compactRevision() == position.revision());
-        return noHeap != null ? noHeap : health.roomRefusal(growth);
+        return noHeap != null ? noHeap : health.diskSpaceError(growth);
     }
 
     private static <T> CompletableFuture<T> refused(Kind kind, String message) {

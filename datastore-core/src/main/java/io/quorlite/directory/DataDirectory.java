@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * lock      locked while a process has the directory open; contains its pid
  * VERSION   the directory format; 2 if the cluster may use features that version 0.1 does not support
- * identity  {@link MemberIdentity}; identity.before-ID is the identity before a {@link Survivor} recovery
+ * identity  {@link MemberIdentity}; identity.before-ID is the identity before a {@link SingleNodeRecovery} recovery
  * raft/     the Raft log and vote
  * db/       the SQLite database
  * reserve   {@link SpaceReserve}: occupies disk space that is released when the disk is full
@@ -63,18 +63,18 @@ public final class DataDirectory implements AutoCloseable {
     @SuppressWarnings("resource") // the returned directory owns the lock
     public static DataDirectory open(Path directory, MemberSettings settings) throws IOException {
         MemberIdentity configured = MemberIdentity.of(settings);
-        Path root = located(directory);
+        Path root = checkedAbsolutePath(directory);
         createDurably(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
-            DiskSpace.makeRoomForStart(root); // before anything is written
+            DiskSpace.freeSpaceForStart(root); // before anything is written
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = identify(root, configured, settings);
             DataDirectory opened = new DataDirectory(root, lock, identity);
-            opened.layOut();
+            opened.createSubdirectories();
             NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
-            Survivor.complete(opened);
+            SingleNodeRecovery.complete(opened);
             return opened;
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -89,14 +89,14 @@ public final class DataDirectory implements AutoCloseable {
      */
     @SuppressWarnings("resource") // the returned directory owns the lock
     static DataDirectory openStopped(Path directory) throws IOException {
-        Path root = located(directory);
+        Path root = checkedAbsolutePath(directory);
         if (!Files.exists(root.resolve("VERSION")) || !Files.exists(root.resolve("identity"))) {
             throw new IOException(
                     "the directory " + root + " contains no member data: its VERSION or identity file is missing");
         }
         DirectoryLock lock = DirectoryLock.take(root);
         try {
-            DiskSpace.makeRoomForStart(root); // before anything is written
+            DiskSpace.freeSpaceForStart(root); // before anything is written
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = MemberIdentity.decode(Files.readAllBytes(root.resolve("identity")));
@@ -114,7 +114,7 @@ public final class DataDirectory implements AutoCloseable {
      *
      * @throws IOException if the two charsets differ and the path is not ASCII, so that it would denote different files
      */
-    public static Path located(Path directory) throws IOException {
+    public static Path checkedAbsolutePath(Path directory) throws IOException {
         String name = (directory.isAbsolute() ? "" : System.getProperty("user.dir") + "/") + directory;
         String charset = System.getProperty("sun.jnu.encoding", "UTF-8");
         if (File.separatorChar == '/'
@@ -134,9 +134,9 @@ public final class DataDirectory implements AutoCloseable {
      * @throws IOException if the directory is locked or already contains data
      */
     @SuppressWarnings("resource") // the returned directory owns the lock
-    static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.Filling filling)
+    static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier filling)
             throws IOException {
-        Path root = located(directory);
+        Path root = checkedAbsolutePath(directory);
         createDurably(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
@@ -148,11 +148,11 @@ public final class DataDirectory implements AutoCloseable {
             checkFormat(root);
             NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
             DataDirectory made = new DataDirectory(root, lock, identity);
-            made.layOut();
+            made.createSubdirectories();
             filling.put(made.database());
             DurableFile.syncDirectoryOf(made.database());
             markFounding(root);
-            made.become(identity);
+            made.replaceIdentity(identity);
             return made;
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -161,12 +161,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Saves the current identity as {@code identity.before-CLUSTERID}, before it is replaced. */
-    void keepIdentity() throws IOException {
+    void saveOldIdentity() throws IOException {
         DurableFile.replace(root.resolve("identity.before-" + hex(identity.clusterId())), identity.encode());
     }
 
     /** Durably replaces the directory's identity with {@code next}. */
-    void become(MemberIdentity next) throws IOException {
+    void replaceIdentity(MemberIdentity next) throws IOException {
         DurableFile.replace(root.resolve("identity"), next.encode());
         identity = next;
     }
@@ -196,7 +196,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the directory of the SQL database files, which may not exist. */
     public Path sqlDatabases() {
-        return DatabaseFiles.numberedBeside(database());
+        return DatabaseFiles.sqlDirectory(database());
     }
 
     /**
@@ -282,7 +282,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Returns whether the cluster may use features that version 0.1 does not support, as far as this member knows. */
-    public boolean isBeyondFirst() {
+    public boolean usesFeaturesAfterFirstRelease() {
         return beyondFormat1;
     }
 
@@ -292,7 +292,7 @@ public final class DataDirectory implements AutoCloseable {
      * @param beyondFirst whether the cluster may use features that version 0.1 does not support; if so, 0.1 can no
      *     longer open this directory
      */
-    public synchronized void versionGiven(boolean beyondFirst) {
+    public synchronized void clusterVersionSet(boolean beyondFirst) {
         if (closed || (!founding && beyondFormat1 == beyondFirst)) {
             return;
         }
@@ -335,15 +335,15 @@ public final class DataDirectory implements AutoCloseable {
             requireSame(root, "cluster", hex(stored.clusterId()), hex(configured.clusterId()));
             requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
         }
-        return addressed(file, stored, settings.advertised());
+        return withAdvertisedAddress(file, stored, settings.advertised());
     }
 
     /**
      * Stores a changed advertised address in the identity file, so that it also applies to later starts that do not
      * configure one.
      */
-    private static MemberIdentity addressed(Path file, MemberIdentity stored, @Nullable PeerAddress advertised)
-            throws IOException {
+    private static MemberIdentity withAdvertisedAddress(
+            Path file, MemberIdentity stored, @Nullable PeerAddress advertised) throws IOException {
         if (advertised == null || advertised.equals(stored.address())) {
             return stored;
         }
@@ -370,7 +370,7 @@ public final class DataDirectory implements AutoCloseable {
         return MemberIdentity.hex(id);
     }
 
-    private void layOut() throws IOException {
+    private void createSubdirectories() throws IOException {
         makePrivate(raft());
         makePrivate(root.resolve("db"));
         makePrivate(staging());

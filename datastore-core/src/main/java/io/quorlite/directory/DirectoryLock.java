@@ -60,7 +60,7 @@ public final class DirectoryLock implements AutoCloseable {
         synchronized (PROCESS) {
             Path file = directory.resolve("lock");
             createIfMissing(file);
-            String property = PROPERTY + number(file);
+            String property = PROPERTY + fileKey(file);
             String holder = System.getProperty(property);
             if (holder != null) {
                 throw inUse(directory, self() + (holder.equals(CLOSING) ? ", which is still closing it" : ""));
@@ -121,7 +121,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static String number(Path file) throws IOException {
+    private static String fileKey(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath().toString() : key.toString();
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     for a member that joined a running cluster
  * @param address the advertised peer address, which overrides the one in {@code initialMembers}; null if there is no
  *     override
- * @param survivorPending whether {@link Survivor} still has to convert the database and log
+ * @param survivorPending whether {@link SingleNodeRecovery} still has to convert the database and log
  */
 public record MemberIdentity(
         long clusterId,
@@ -53,7 +53,7 @@ public record MemberIdentity(
         requireWord("cluster token", settings.clusterToken());
         if (settings.peers().isEmpty()) {
             MemberSettings.Invitation invitation = settings.invitation();
-            return invitation == null ? ofItsOwn(settings) : invited(settings, invitation);
+            return invitation == null ? ofSingleNode(settings) : ofJoiningMember(settings, invitation);
         }
         List<Member> configured = settings.peers();
         configured.forEach(member -> requireWord("name", member.name()));
@@ -73,11 +73,11 @@ public record MemberIdentity(
      * Creates the identity of a single-node cluster. The IDs are random: no peer has to derive them, and two such
      * clusters must not be confused.
      */
-    private static MemberIdentity ofItsOwn(MemberSettings settings) {
+    private static MemberIdentity ofSingleNode(MemberSettings settings) {
         SecureRandom random = new SecureRandom();
-        Member self = new Member(drawn(random), settings.name(), settings.listen(), false);
+        Member self = new Member(randomId(random), settings.name(), settings.listen(), false);
         return new MemberIdentity(
-                drawn(random),
+                randomId(random),
                 settings.clusterToken(),
                 self.id(),
                 self.name(),
@@ -86,7 +86,7 @@ public record MemberIdentity(
                 false);
     }
 
-    private static MemberIdentity invited(MemberSettings settings, MemberSettings.Invitation invitation) {
+    private static MemberIdentity ofJoiningMember(MemberSettings settings, MemberSettings.Invitation invitation) {
         return new MemberIdentity(
                 invitation.clusterId(),
                 settings.clusterToken(),
@@ -97,7 +97,7 @@ public record MemberIdentity(
                 false);
     }
 
-    private static long drawn(SecureRandom random) {
+    private static long randomId(SecureRandom random) {
         return Math.max(1, random.nextLong() >>> 1); // positive, because some clients store IDs as signed integers
     }
 

@@ -30,7 +30,7 @@ public final class NativeLibraries {
      * not override a system property that is already set.
      */
     public static void unpackIn(Path directory) throws IOException {
-        Path made = made(directory.toAbsolutePath());
+        Path made = createIfMissing(directory.toAbsolutePath());
         for (String property : PROPERTIES) {
             if (System.getProperty(property) == null) {
                 System.setProperty(property, made.toString());
@@ -67,7 +67,7 @@ public final class NativeLibraries {
      * Creates the directory if it is missing. Checks first, because JDK 17's {@code createDirectories} fails on a
      * symbolic link to a directory.
      */
-    private static Path made(Path directory) throws IOException {
+    private static Path createIfMissing(Path directory) throws IOException {
         return Files.isDirectory(directory) ? directory : Files.createDirectories(directory);
     }
 
@@ -77,7 +77,7 @@ public final class NativeLibraries {
      */
     static boolean allowsExecution(Path directory) {
         try {
-            Path file = Files.createTempFile(made(directory), "quorlite", ".x");
+            Path file = Files.createTempFile(createIfMissing(directory), "quorlite", ".x");
             try {
                 return file.toFile().setExecutable(true) && Files.isExecutable(file);
             } finally {

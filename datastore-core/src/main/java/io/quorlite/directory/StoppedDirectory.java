@@ -33,7 +33,7 @@ public final class StoppedDirectory implements AutoCloseable {
 
     /** Supplies the database of a new data directory. */
     @FunctionalInterface
-    public interface Filling {
+    public interface DatabaseSupplier {
         /**
          * Creates the database file.
          *
@@ -49,7 +49,8 @@ public final class StoppedDirectory implements AutoCloseable {
      * @param settings must have no peers and no invitation
      * @throws IOException if the directory is locked or already contains data
      */
-    public static StoppedDirectory create(Path directory, MemberSettings settings, Filling filling) throws IOException {
+    public static StoppedDirectory create(Path directory, MemberSettings settings, DatabaseSupplier filling)
+            throws IOException {
         if (!settings.peers().isEmpty() || settings.invitation() != null) {
             throw new IllegalArgumentException(
                     "a restored member must start as a single-node cluster, without peers or an invitation;"
@@ -58,7 +59,7 @@ public final class StoppedDirectory implements AutoCloseable {
         MemberIdentity drawn = MemberIdentity.of(settings);
         DataDirectory data = DataDirectory.create(directory, drawn.ofSurvivor(drawn.clusterId()), filling);
         try {
-            Survivor.complete(data);
+            SingleNodeRecovery.complete(data);
             return new StoppedDirectory(data);
         } catch (IOException | RuntimeException e) {
             data.close();
@@ -77,12 +78,12 @@ public final class StoppedDirectory implements AutoCloseable {
      * @throws IOException if the log or database is unreadable or corrupt
      */
     public StoppedMember.Position position() throws IOException {
-        StoppedMember.Position logged = Survivor.log(data).position();
+        StoppedMember.Position logged = SingleNodeRecovery.log(data).position();
         StorePosition applied = SqliteStore.position(data.database());
         if (applied == null || applied.clusterId() != identity().clusterId()) {
             return logged;
         }
-        if (!isFurther(applied, logged)) {
+        if (!isAhead(applied, logged)) {
             // Applied entries were committed, even if a killed member's log recorded a lower commit index.
             return new StoppedMember.Position(
                     logged.term(),
@@ -115,10 +116,11 @@ public final class StoppedDirectory implements AutoCloseable {
      * other members may never have received: a killed member had not yet written its last second of applied entries to
      * the database, and replays them at startup.
      */
-    public long onlyInLog() throws IOException {
+    public long unappliedEntries() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());
         long[] entries = new long[1];
-        Survivor.log(data).read(applied == null ? 0 : applied.appliedIndex(), (index, term, entry) -> entries[0]++);
+        SingleNodeRecovery.log(data)
+                .read(applied == null ? 0 : applied.appliedIndex(), (index, term, entry) -> entries[0]++);
         return entries[0];
     }
 
@@ -126,11 +128,11 @@ public final class StoppedDirectory implements AutoCloseable {
      * Returns whether the database was proven to have diverged from the majority, and the member stopped before it
      * received a snapshot.
      */
-    public boolean isOutvoted() throws IOException {
-        return OutvotedMark.of(data.database(), identity().clusterId()).isSet();
+    public boolean isDiverged() throws IOException {
+        return DivergedMarker.of(data.database(), identity().clusterId()).isSet();
     }
 
-    private static boolean isFurther(StorePosition applied, StoppedMember.Position logged) {
+    private static boolean isAhead(StorePosition applied, StoppedMember.Position logged) {
         return applied.appliedTerm() > logged.lastTerm()
                 || (applied.appliedTerm() == logged.lastTerm() && applied.appliedIndex() > logged.lastIndex());
     }
@@ -149,8 +151,8 @@ public final class StoppedDirectory implements AutoCloseable {
     /**
      * Forms a new single-node cluster and calls {@code checkpoint} between the steps, so that tests can interrupt it.
      */
-    void formNewGroup(long newClusterId, Survivor.Checkpoint checkpoint) throws IOException {
-        Survivor.formNewGroup(data, newClusterId, checkpoint);
+    void formNewGroup(long newClusterId, SingleNodeRecovery.StepHook checkpoint) throws IOException {
+        SingleNodeRecovery.formNewGroup(data, newClusterId, checkpoint);
     }
 
     /**
@@ -159,18 +161,18 @@ public final class StoppedDirectory implements AutoCloseable {
      *
      * @param directory the target, which must be empty
      */
-    public void keepDatabase(Path directory) throws IOException {
-        KeptDatabase.keep(data, directory);
+    public void saveRollbackCopy(Path directory) throws IOException {
+        RollbackCopy.save(data, directory);
     }
 
     /**
-     * Replaces the database with the copy saved by {@link #keepDatabase}. The Raft log and vote are kept, and replaying
+     * Replaces the database with the copy saved by {@link #saveRollbackCopy}. The Raft log and vote are kept, and replaying
      * the log brings the copy up to date. Can be retried after an interruption.
      *
      * @return false, with nothing changed, if the log lacks entries that the copy needs
      */
-    public boolean putBackDatabase(Path directory) throws IOException {
-        return KeptDatabase.putBack(data, directory);
+    public boolean restoreRollbackCopy(Path directory) throws IOException {
+        return RollbackCopy.restore(data, directory);
     }
 
     @Override

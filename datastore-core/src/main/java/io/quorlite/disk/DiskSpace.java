@@ -23,18 +23,18 @@ public final class DiskSpace {
     public static final String ALARM = "NOSPACE disk";
 
     /** The write amplification: a write goes to the Raft log, SQLite's WAL and the database file. */
-    private static final int COPIES = 3;
+    private static final int WRITE_AMPLIFICATION = 3;
 
     /**
      * The number of polls before the reserve is created, so that a member that is closed right away does not write it.
      */
-    private static final int LOOKS_BEFORE_RESERVE = 10;
+    private static final int POLLS_BEFORE_RESERVE = 10;
 
     /**
      * The number of polls (one hour) before creating the reserve is retried. A user quota can make free space unusable,
      * and the reserve must not exhaust that quota repeatedly.
      */
-    private static final int LOOKS_BEFORE_NEXT_TRY = 36_000;
+    private static final int POLLS_BEFORE_RETRY = 36_000;
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
 
@@ -42,32 +42,33 @@ public final class DiskSpace {
     private final Volume volume;
     private final SpaceReserve reserve;
     private final Executor maintenance;
-    private final Consumer<Boolean> thrift;
+    private final Consumer<Boolean> fullListener;
     private final AtomicBoolean working = new AtomicBoolean();
-    private final AtomicLong underWay = new AtomicLong();
+    private final AtomicLong inFlightBytes = new AtomicLong();
     private final AtomicLong answered = new AtomicLong();
     private volatile SpaceLimits limits;
     private volatile DiskStatus status;
     private volatile long reservedBytes;
-    private volatile long wanted; // bytes needed by a rejected write; 0 once they are free
-    private boolean troubled; // maintenance thread only: the failure to create the reserve has been logged
-    private volatile int looks;
-    private volatile int looksBeforeReserve = LOOKS_BEFORE_RESERVE;
+    private volatile long rejectedWriteBytes; // bytes needed by a rejected write; 0 once they are free
+    private boolean reserveFailureLogged; // maintenance thread only: the failure to create the reserve has been logged
+    private volatile int polls;
+    private volatile int pollsBeforeReserve = POLLS_BEFORE_RESERVE;
 
     /**
      * Creates the monitor and polls the disk once.
      *
      * @param maintenance an executor that may block on disk I/O
-     * @param thrift called on {@code maintenance} with true when the disk becomes full, and with false when it no
+     * @param fullListener called on {@code maintenance} with true when the disk becomes full, and with false when it no
      *     longer is
      */
-    public DiskSpace(String name, Volume volume, SpaceReserve reserve, Executor maintenance, Consumer<Boolean> thrift)
+    public DiskSpace(
+            String name, Volume volume, SpaceReserve reserve, Executor maintenance, Consumer<Boolean> fullListener)
             throws IOException {
         this.name = name;
         this.volume = volume;
         this.reserve = reserve;
         this.maintenance = maintenance;
-        this.thrift = thrift;
+        this.fullListener = fullListener;
         this.reservedBytes = reserve.bytes();
         this.limits = SpaceLimits.of(volume.totalBytes());
         this.status = new DiskStatus(Room.ENOUGH, volume.freeBytes(), volume.totalBytes());
@@ -75,13 +76,13 @@ public final class DiskSpace {
     }
 
     /** Releases the reserve in {@code directory} if the disk has too little free space for a member to start. */
-    public static void makeRoomForStart(Path directory) throws IOException {
+    public static void freeSpaceForStart(Path directory) throws IOException {
         Volume volume = Volume.local(directory);
         SpaceReserve reserve = new SpaceReserve(directory);
         if (volume.freeBytes() < SpaceLimits.of(volume.totalBytes()).reserveBytes() && reserve.bytes() > 0) {
             log.warn(
                     "only {} is free on the disk of {}; releasing the reserve file so that the node can start",
-                    words(volume.freeBytes()),
+                    formatBytes(volume.freeBytes()),
                     directory);
             reserve.shrink(0);
         }
@@ -101,7 +102,7 @@ public final class DiskSpace {
      *
      * @param growth the bytes that the write adds; 0 for a write that must be accepted even on a full disk
      */
-    public @Nullable String refusal(long growth) {
+    public @Nullable String rejectionReason(long growth) {
         DiskStatus now = status;
         if (now.room() == Room.NONE) {
             return "the disk has no free space left; all writes are rejected";
@@ -109,16 +110,16 @@ public final class DiskSpace {
         if (growth == 0) {
             return null;
         }
-        if (!now.isFull() && hasRoomFor(growth)) {
+        if (!now.isFull() && hasSpaceFor(growth)) {
             return null;
         }
-        look(); // the free space reflects the completed writes by now
-        if (!status.isFull() && hasRoomFor(growth)) {
+        poll(); // the free space reflects the completed writes by now
+        if (!status.isFull() && hasSpaceFor(growth)) {
             return null;
         }
         // Cap the demand, so that a write that will never fit does not block other writes forever.
-        wanted = Math.max(wanted, Math.min(COPIES * growth, limits.growthBytes()));
-        return "the disk is nearly full; the remaining " + words(now.freeBytes()) + " is reserved for deletions";
+        rejectedWriteBytes = Math.max(rejectedWriteBytes, Math.min(WRITE_AMPLIFICATION * growth, limits.growthBytes()));
+        return "the disk is nearly full; the remaining " + formatBytes(now.freeBytes()) + " is reserved for deletions";
     }
 
     /**
@@ -126,9 +127,9 @@ public final class DiskSpace {
      * or, if the disk is already full, requests that free space.
      */
     public boolean canLend(long bytes) {
-        look();
+        poll();
         long left = status.freeBytes() - missingBytes() - bytes;
-        return left >= (status.isFull() ? limits.spendBytes() : limits.growthBytes());
+        return left >= (status.isFull() ? limits.releaseReserveBytes() : limits.growthBytes());
     }
 
     /**
@@ -136,20 +137,20 @@ public final class DiskSpace {
      * that free space.
      */
     public long freeBytes() {
-        return Math.max(0, status.freeBytes() - limits.spendBytes());
+        return Math.max(0, status.freeBytes() - limits.releaseReserveBytes());
     }
 
     /**
      * Returns whether free space is so low that even writes that cannot be rejected must stop. Polls the disk, because
      * one statement can fill it between two calls of {@link #tick}.
      */
-    public boolean isSpent() {
-        look();
-        return status.freeBytes() < limits.spendBytes() / 2;
+    public boolean isExhausted() {
+        poll();
+        return status.freeBytes() < limits.releaseReserveBytes() / 2;
     }
 
-    private boolean hasRoomFor(long growth) {
-        long coming = COPIES * (underWay.get() + answered.get() + growth);
+    private boolean hasSpaceFor(long growth) {
+        long coming = WRITE_AMPLIFICATION * (inFlightBytes.get() + answered.get() + growth);
         return status.freeBytes() - missingBytes() - coming >= limits.growthBytes();
     }
 
@@ -157,23 +158,23 @@ public final class DiskSpace {
      * Registers an in-flight write that adds {@code growth} bytes. The caller must call {@link #answered} when the
      * write completes.
      */
-    public void taken(long growth) {
-        underWay.addAndGet(growth);
+    public void writeStarted(long growth) {
+        inFlightBytes.addAndGet(growth);
     }
 
     public void answered(long growth) {
         answered.addAndGet(growth); // add first: counting a write twice is safer than missing it
-        underWay.addAndGet(-growth);
+        inFlightBytes.addAndGet(-growth);
     }
 
     /** Polls the disk. Must be called periodically, about every 100 ms. */
     public void tick() {
-        looks++;
-        look();
+        polls++;
+        poll();
     }
 
     /** Polls the free space, and updates the status and the reserve. May be called from any thread. */
-    private synchronized void look() {
+    private synchronized void poll() {
         answered.set(0); // reset first: the poll below includes the completed writes
         try {
             long total = volume.totalBytes();
@@ -182,11 +183,11 @@ public final class DiskSpace {
             DiskStatus before = status;
             status = new DiskStatus(room(before.room(), free), free, total);
             if (status.room() != before.room()) {
-                tell(before.room(), status);
+                logLevelChange(before.room(), status);
             }
-            keepReserve(free); // first, because switching to space-saving mode initially needs some space
+            maintainReserve(free); // first, because switching to space-saving mode initially needs some space
             if (status.isFull() != before.isFull()) {
-                onMaintenance(() -> thrift.accept(status.isFull()));
+                onMaintenance(() -> fullListener.accept(status.isFull()));
             }
         } catch (IOException e) {
             // If the disk has failed, the next write reports it.
@@ -199,24 +200,27 @@ public final class DiskSpace {
      * fit, so that its client sees the alarm.
      */
     private Room room(Room before, long free) {
-        Room room = limits.room(before, free, reservedBytes);
-        if (room.compareTo(Room.FULL) < 0 && wanted > 0) {
+        Room room = limits.level(before, free, reservedBytes);
+        if (room.compareTo(Room.FULL) < 0 && rejectedWriteBytes > 0) {
             long growth = limits.growthBytes();
-            if (free - missingBytes() - wanted < growth + growth / 4) {
+            if (free - missingBytes() - rejectedWriteBytes < growth + growth / 4) {
                 return Room.FULL;
             }
-            wanted = 0;
+            rejectedWriteBytes = 0;
         }
         return room;
     }
 
-    private void keepReserve(long free) {
-        if (free < limits.spendBytes() && reservedBytes > limits.startBytes()) {
+    private void maintainReserve(long free) {
+        if (free < limits.releaseReserveBytes() && reservedBytes > limits.startBytes()) {
             onReserve(() -> {
-                log.warn("{} is releasing space from its reserve file: only {} is free on the disk", name, words(free));
+                log.warn(
+                        "{} is releasing space from its reserve file: only {} is free on the disk",
+                        name,
+                        formatBytes(free));
                 reserve.shrink(limits.startBytes());
             });
-        } else if (looks > looksBeforeReserve
+        } else if (polls > pollsBeforeReserve
                 && missingBytes() > 0
                 && !status.isFull()
                 && free - missingBytes() > limits.growthBytes()) {
@@ -228,7 +232,7 @@ public final class DiskSpace {
         try {
             reserve.grow(limits.reserveBytes());
         } catch (IOException e) {
-            looksBeforeReserve = looks + LOOKS_BEFORE_NEXT_TRY;
+            pollsBeforeReserve = polls + POLLS_BEFORE_RETRY;
             reserve.shrink(0); // the Raft log needs the little space that is left
             throw e;
         }
@@ -238,9 +242,9 @@ public final class DiskSpace {
      * Releases the whole reserve. Called when the member stops because the disk is full, so that the next start has
      * some space.
      */
-    public void surrender() {
+    public void releaseReserve() {
         try {
-            reserve.surrender();
+            reserve.releasePermanently();
         } catch (IOException e) {
             log.warn("{} cannot release its disk space reserve file: {}", name, e.toString());
         }
@@ -259,15 +263,15 @@ public final class DiskSpace {
             onMaintenance(() -> {
                 try {
                     task.run();
-                    troubled = false;
+                    reserveFailureLogged = false;
                 } catch (IOException e) {
-                    if (!troubled) {
+                    if (!reserveFailureLogged) {
                         log.warn(
                                 "{} cannot resize the reserve file that it keeps for a full disk: {}",
                                 name,
                                 e.toString());
                     }
-                    troubled = true;
+                    reserveFailureLogged = true;
                 } finally {
                     reservedBytes = sizeOfReserve();
                     working.set(false);
@@ -292,8 +296,8 @@ public final class DiskSpace {
         }
     }
 
-    private void tell(Room before, DiskStatus now) {
-        String free = words(now.freeBytes());
+    private void logLevelChange(Room before, DiskStatus now) {
+        String free = formatBytes(now.freeBytes());
         switch (now.room()) {
             case ENOUGH -> log.info("{} has enough disk space again: {} free", name, free);
             case SCARCE -> {
@@ -302,8 +306,8 @@ public final class DiskSpace {
                             "{} is low on disk space: {} free of {}; writes will be rejected below {}",
                             name,
                             free,
-                            words(now.totalBytes()),
-                            words(limits.growthBytes()));
+                            formatBytes(now.totalBytes()),
+                            formatBytes(limits.growthBytes()));
                 } else {
                     log.warn("{} accepts writes again, but is still low on disk space: {} free", name, free);
                 }
@@ -323,7 +327,7 @@ public final class DiskSpace {
         }
     }
 
-    private static String words(long bytes) {
+    private static String formatBytes(long bytes) {
         return bytes >= 10L << 30
                 ? (bytes >> 30) + " GiB"
                 : bytes >= 1 << 20 ? (bytes >> 20) + " MiB" : (bytes >> 10) + " KiB";

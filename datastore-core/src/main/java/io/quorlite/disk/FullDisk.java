@@ -21,7 +21,7 @@ public final class FullDisk {
      * Wraps {@code failure} in a {@link DiskFullException} with advice for the operator if a full disk caused it.
      * Otherwise returns {@code failure}.
      */
-    public static Throwable named(Path directory, Throwable failure) {
+    public static Throwable explain(Path directory, Throwable failure) {
         if (failure instanceof DiskFullException
                 || !(DiskFullException.isBehind(failure) || isLikely(directory, failure))) {
             return failure;

@@ -36,7 +36,7 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
     }
 
     /** Returns the free space below which the reserve is shrunk to {@link #startBytes()}. */
-    long spendBytes() {
+    long releaseReserveBytes() {
         return reserveBytes / 2;
     }
 
@@ -53,7 +53,7 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
      * @param freeBytes the free space on the disk
      * @param reservedBytes the current size of the reserve file
      */
-    Room room(Room before, long freeBytes, long reservedBytes) {
+    Room level(Room before, long freeBytes, long reservedBytes) {
         if (reservedBytes <= startBytes() && isBelow(noneBytes(), freeBytes, before == Room.NONE)) {
             return Room.NONE;
         }

@@ -18,17 +18,17 @@ public class SpaceReserve {
     private static final String NAME = "reserve";
 
     /** The bytes written per sync. Kept small, because syncs of the Raft log have to wait for it. */
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     /**
      * The size of the write buffer. Buffers of a whole chunk would fill the young generation of an otherwise idle node.
      */
-    private static final int PART_BYTES = 32 << 10;
+    private static final int BUFFER_BYTES = 32 << 10;
 
     private final Path directory;
     private final Path file;
     private final SplittableRandom noise = new SplittableRandom();
-    private boolean surrendered;
+    private boolean released;
 
     public SpaceReserve(Path directory) {
         this.directory = directory;
@@ -46,16 +46,16 @@ public class SpaceReserve {
      */
     synchronized void grow(long goalBytes) throws IOException {
         long free = Files.getFileStore(directory).getUsableSpace();
-        if (surrendered || free - (goalBytes - bytes()) < goalBytes) {
+        if (released || free - (goalBytes - bytes()) < goalBytes) {
             return;
         }
         try (FileChannel channel = open()) {
             long size = channel.size();
-            long end = Math.min(size + PIECE_BYTES, goalBytes);
-            byte[] part = new byte[PART_BYTES];
+            long end = Math.min(size + CHUNK_BYTES, goalBytes);
+            byte[] part = new byte[BUFFER_BYTES];
             while (size < end) {
                 noise.nextBytes(part);
-                size += channel.write(ByteBuffer.wrap(part, 0, (int) Math.min(PART_BYTES, end - size)), size);
+                size += channel.write(ByteBuffer.wrap(part, 0, (int) Math.min(BUFFER_BYTES, end - size)), size);
             }
             channel.force(true);
         }
@@ -72,8 +72,8 @@ public class SpaceReserve {
     }
 
     /** Releases the whole reserve, and makes later calls of {@link #grow} do nothing. */
-    synchronized void surrender() throws IOException {
-        surrendered = true;
+    synchronized void releasePermanently() throws IOException {
+        released = true;
         shrink(0);
     }
 

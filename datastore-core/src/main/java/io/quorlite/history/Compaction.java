@@ -166,7 +166,7 @@ final class Compaction {
             return;
         }
         writer.begin();
-        writer.giveBack(Math.min(excess, Math.max(1, rowsMax / ROWS_PER_PAGE)));
+        writer.releasePages(Math.min(excess, Math.max(1, rowsMax / ROWS_PER_PAGE)));
         writer.commit();
     }
 }

@@ -85,10 +85,10 @@ final class HistoryReader {
     private boolean accept(HistoryRow row, long from) {
         long packed = row.packed();
         boolean newRevision = Revision.mainOf(packed) != Revision.mainOf(last);
-        if (!isNext(packed, newRevision) && !isBehindSwept(packed, from)) {
+        if (!isNext(packed, newRevision) && !isGapInCompactedRevision(packed, from)) {
             throw HistoryRow.missing(newRevision ? Revision.firstOf(Revision.mainOf(last) + 1) : last + 1);
         }
-        if (newRevision && scanned > 0 && isEnough()) {
+        if (newRevision && scanned > 0 && isBatchFull()) {
             stopped = true;
             return false;
         }
@@ -113,7 +113,7 @@ final class HistoryReader {
      *
      * @throws MvccException if a later compaction has passed {@code from} since the read began
      */
-    private boolean isBehindSwept(long packed, long from) {
+    private boolean isGapInCompactedRevision(long packed, long from) {
         return requireNotCompacted(from) == from && packed <= Revision.firstOf(from + 1);
     }
 
@@ -127,7 +127,7 @@ final class HistoryReader {
                 && Math.abs(index.floor(row.head().key(), KeyIndex.limitOf(from))) != row.packed();
     }
 
-    private boolean isEnough() {
+    private boolean isBatchFull() {
         return revisions >= revisionsMax || bytes >= bytesMax || scanned >= ROWS_MAX;
     }
 

@@ -12,10 +12,10 @@ interface HistoryRows {
 
     /**
      * Fetches {@code wanted} into {@code found}, in the same order. An element is left null if the row does not exist
-     * or if the rows before it were large. {@code found} must have a length of at least {@link RowReader#FETCH_MAX}.
+     * or if the rows before it were large. {@code found} must have a length of at least {@link HistoryRowReader#FETCH_MAX}.
      */
-    void rows(List<RowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
+    void rows(List<HistoryRowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
 
     /** Visits the rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns false. */
-    void history(long from, long to, RowReader.HistoryVisitor visitor);
+    void history(long from, long to, HistoryRowReader.HistoryVisitor visitor);
 }

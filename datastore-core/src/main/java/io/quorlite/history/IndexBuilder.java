@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexBuilder {
     /** The chunks in key order. None is empty, except the first one before any key is added. */
-    private final List<Filling> chunks = new ArrayList<>(List.of(new Filling()));
+    private final List<MutableChunk> chunks = new ArrayList<>(List.of(new MutableChunk()));
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
     @Nullable KeyState append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
         int number = chunkOf(key);
-        Filling chunk = chunks.get(number);
+        MutableChunk chunk = chunks.get(number);
         int at = chunk.search(key);
         if (at < 0) {
             KeyHistory created = new KeyHistory();
@@ -36,14 +36,14 @@ final class IndexBuilder {
     }
 
     private void insert(int number, int at, Bytes key, KeyHistory history, long packed) {
-        Filling chunk = chunks.get(number);
+        MutableChunk chunk = chunks.get(number);
         if (chunk.size < KeyChunk.KEYS_MAX) {
             chunk.insert(at, key, history, packed);
             return;
         }
         // As in KeyIndex: when appending at the end, split so that sequential keys produce full chunks.
         int half = number == chunks.size() - 1 && at == chunk.size ? chunk.size : chunk.size / 2;
-        Filling high = chunk.cut(half);
+        MutableChunk high = chunk.cut(half);
         chunks.add(number + 1, high);
         if (at < half) {
             chunk.insert(at, key, history, packed);
@@ -69,11 +69,11 @@ final class IndexBuilder {
 
     /** Returns the finished index. Nothing may be added afterwards. */
     KeyIndex build() {
-        return new KeyIndex(chunks.stream().map(Filling::chunk).toList());
+        return new KeyIndex(chunks.stream().map(MutableChunk::chunk).toList());
     }
 
     /** A {@link KeyChunk} under construction. */
-    private static final class Filling {
+    private static final class MutableChunk {
         private final Bytes[] keys = new Bytes[KeyChunk.KEYS_MAX];
         private final KeyHistory[] histories = new KeyHistory[KeyChunk.KEYS_MAX];
         private int size;
@@ -108,8 +108,8 @@ final class IndexBuilder {
         }
 
         /** Moves the keys from position {@code from} onward into a new chunk, and returns that chunk. */
-        Filling cut(int from) {
-            Filling rest = new Filling();
+        MutableChunk cut(int from) {
+            MutableChunk rest = new MutableChunk();
             rest.size = size - from;
             rest.aliveSince = aliveSince;
             System.arraycopy(keys, from, rest.keys, 0, rest.size);

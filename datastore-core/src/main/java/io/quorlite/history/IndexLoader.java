@@ -21,13 +21,13 @@ final class IndexLoader {
     /** The share of the maximum heap from which loading may run out of memory. */
     private static final double RISKY_HEAP_SHARE = 0.4;
 
-    private final Meta meta;
+    private final PositionRow meta;
     private final IndexBuilder index = new IndexBuilder();
     private long bytesUntilWarning =
             (long) (RISKY_HEAP_SHARE * Runtime.getRuntime().maxMemory());
     private final SortedMap<Bytes, Long> attachments = new TreeMap<>();
 
-    IndexLoader(Meta meta) {
+    IndexLoader(PositionRow meta) {
         this.meta = meta;
     }
 

@@ -29,10 +29,10 @@ final class KeyHistory {
     private volatile long[] versions = {0, 0};
 
     /**
-     * The position in {@link HotRows} of a cached version, usually the newest; 0 if none. Any thread may write it, and
+     * The position in {@link RowCache} of a cached version, usually the newest; 0 if none. Any thread may write it, and
      * a stale value is harmless.
      */
-    private volatile long hotAt;
+    private volatile long cachePosition;
 
     // Metadata of the newest version; used only by the writer thread.
     private long createRevision;
@@ -138,12 +138,12 @@ final class KeyHistory {
         return low - 1;
     }
 
-    long hotAt() {
-        return hotAt;
+    long cachePosition() {
+        return cachePosition;
     }
 
-    void hotAt(long position) {
-        hotAt = position;
+    void cachePosition(long position) {
+        cachePosition = position;
     }
 
     /** Receives packed revisions. */

@@ -282,7 +282,7 @@ final class KeyIndex {
         foundKey = null; // the cached key may be removed
         foundHistory = null;
         AtomicReferenceArray<KeyChunk> chunks = directory;
-        int number = after == null ? 0 : chunkBehind(chunks, after);
+        int number = after == null ? 0 : chunkAfter(chunks, after);
         int first = number;
         List<KeyChunk> kept = new ArrayList<>();
         boolean shrunk = false;
@@ -353,7 +353,7 @@ final class KeyIndex {
      * Returns the index of the first chunk that has a key greater than {@code key}, or the number of chunks if there is
      * none.
      */
-    private static int chunkBehind(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
+    private static int chunkAfter(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
         int number = chunkOf(chunks, key);
         KeyChunk chunk = chunks.get(number);
         boolean reachesBeyond = chunk.size() > 0 && chunk.keys()[chunk.size() - 1].compareTo(key) > 0;

@@ -17,19 +17,19 @@ final class KeyReads {
     private static final int CHUNKS_AT_ONCE_MAX = 4_096;
 
     private final KeyIndex index;
-    private final HotRows hot;
+    private final RowCache cache;
     private final @Nullable HistoryRows rows;
     private final Guard guard;
-    private final HotRow found = new HotRow();
+    private final CachedRow found = new CachedRow();
 
     /**
      * Creates a reader.
      *
      * @param rows null to read only from memory; a read that needs more then throws {@link NotInMemoryException}
      */
-    KeyReads(KeyIndex index, HotRows hot, @Nullable HistoryRows rows, Guard guard) {
+    KeyReads(KeyIndex index, RowCache cache, @Nullable HistoryRows rows, Guard guard) {
         this.index = index;
-        this.hot = hot;
+        this.cache = cache;
         this.rows = rows;
         this.guard = guard;
     }
@@ -58,7 +58,7 @@ final class KeyReads {
         if (history == null || packed <= 0) {
             return;
         }
-        if (hot.find(history, packed, values, found.scratch)) {
+        if (cache.find(history, packed, values, found.scratch)) {
             visitor.view(found.of(key, packed));
         } else {
             visitor.row(fetch(key, packed, values, revision, history));
@@ -70,7 +70,7 @@ final class KeyReads {
         long packed = history == null ? 0 : history.floor(KeyIndex.limitOf(revision));
         KeyValue kv = null;
         if (history != null && packed > 0) {
-            kv = hot.find(history, packed, true, found.scratch)
+            kv = cache.find(history, packed, true, found.scratch)
                     ? found.scratch.toKeyValue(key, packed)
                     : fetch(key, packed, true, revision, history);
         }
@@ -83,17 +83,17 @@ final class KeyReads {
         if (rows == null) {
             throw NotInMemoryException.INSTANCE;
         }
-        List<RowReader.Location> wanted = new ArrayList<>(RowReader.FETCH_MAX);
-        List<KeyHistory> histories = new ArrayList<>(RowReader.FETCH_MAX);
-        @Nullable KeyValue[] fetched = new KeyValue[RowReader.FETCH_MAX];
+        List<HistoryRowReader.Location> wanted = new ArrayList<>(HistoryRowReader.FETCH_MAX);
+        List<KeyHistory> histories = new ArrayList<>(HistoryRowReader.FETCH_MAX);
+        @Nullable KeyValue[] fetched = new KeyValue[HistoryRowReader.FETCH_MAX];
         for (Bytes key : keys) {
             KeyHistory history = index.history(key);
             long packed = history == null ? 0 : history.floor(KeyIndex.limitOf(revision));
-            if (history != null && packed > 0 && !hot.find(history, packed, false, found.scratch)) {
-                wanted.add(new RowReader.Location(key, packed));
+            if (history != null && packed > 0 && !cache.find(history, packed, false, found.scratch)) {
+                wanted.add(new HistoryRowReader.Location(key, packed));
                 histories.add(history);
             }
-            if (wanted.size() == RowReader.FETCH_MAX) {
+            if (wanted.size() == HistoryRowReader.FETCH_MAX) {
                 keep(rows, wanted, histories, fetched);
             }
         }
@@ -104,14 +104,14 @@ final class KeyReads {
 
     private void keep(
             HistoryRows from,
-            List<RowReader.Location> wanted,
+            List<HistoryRowReader.Location> wanted,
             List<KeyHistory> histories,
             @Nullable KeyValue[] fetched) {
         from.rows(wanted, true, fetched);
         for (int i = 0; i < wanted.size(); i++) {
             KeyValue kv = fetched[i]; // null: requested twice, compacted, or after large rows
             if (kv != null) {
-                hot.keepFetched(histories.get(i), wanted.get(i).packed(), kv);
+                cache.putAfterMiss(histories.get(i), wanted.get(i).packed(), kv);
             }
         }
         wanted.clear();
@@ -124,7 +124,7 @@ final class KeyReads {
         }
         KeyValue kv = require(rows.row(key, packed, values), packed, revision);
         if (values) {
-            hot.keepFetched(history, packed, kv);
+            cache.putAfterMiss(history, packed, kv);
         }
         return kv;
     }
@@ -146,11 +146,11 @@ final class KeyReads {
         private final long revision;
         private final boolean values;
         private final KeySpace.RowVisitor visitor;
-        private final List<RowReader.Location> wanted = new ArrayList<>(0);
+        private final List<HistoryRowReader.Location> wanted = new ArrayList<>(0);
         private final List<KeyHistory> histories = new ArrayList<>(0);
         private @Nullable KeyValue @Nullable [] fetched;
         /** The bytes that this scan may still add to the row cache, so that one scan does not evict everything else. */
-        private long roomBytes = hot.capacity() / 4;
+        private long cacheBudgetBytes = cache.capacity() / 4;
 
         private boolean enough;
 
@@ -168,13 +168,13 @@ final class KeyReads {
         }
 
         private boolean next(Bytes key, long packed, KeyHistory history) {
-            if (wanted.isEmpty() && hot.find(history, packed, values, found.scratch)) {
+            if (wanted.isEmpty() && cache.find(history, packed, values, found.scratch)) {
                 enough = !visitor.view(found.of(key, packed));
                 return !enough;
             }
-            wanted.add(new RowReader.Location(key, packed));
+            wanted.add(new HistoryRowReader.Location(key, packed));
             histories.add(history);
-            if (wanted.size() == RowReader.FETCH_MAX) {
+            if (wanted.size() == HistoryRowReader.FETCH_MAX) {
                 enough = !fetch();
                 wanted.clear();
                 histories.clear();
@@ -187,17 +187,17 @@ final class KeyReads {
                 throw NotInMemoryException.INSTANCE;
             }
             if (fetched == null) {
-                fetched = new KeyValue[RowReader.FETCH_MAX];
+                fetched = new KeyValue[HistoryRowReader.FETCH_MAX];
             }
             rows.rows(wanted, values, fetched);
             for (int i = 0; i < wanted.size(); i++) {
-                RowReader.Location at = wanted.get(i);
+                HistoryRowReader.Location at = wanted.get(i);
                 KeyValue row = fetched[i];
                 KeyValue kv =
                         require(row != null ? row : rows.row(at.key(), at.packed(), values), at.packed(), revision);
-                if (values && roomBytes > 0) {
-                    hot.keepFetched(histories.get(i), wanted.get(i).packed(), kv);
-                    roomBytes -= kv.valueLength();
+                if (values && cacheBudgetBytes > 0) {
+                    cache.putAfterMiss(histories.get(i), wanted.get(i).packed(), kv);
+                    cacheBudgetBytes -= kv.valueLength();
                 }
                 if (!visitor.row(kv)) {
                     return false;

@@ -7,7 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** Reads and writes the {@link Meta} row. Stateless. */
+/** Reads and writes the {@link PositionRow} row. Stateless. */
 final class MetaTable {
     private static final String COLUMNS = "cluster_id, applied_index, applied_term, state_hash, revision,"
             + " compact_revision, swept_revision, records, record_sum, checksum";
@@ -15,13 +15,13 @@ final class MetaTable {
     private MetaTable() {}
 
     /** @throws CorruptDatabaseException if the row is missing or fails its checksum */
-    static Meta read(Connection connection) throws SQLException {
+    static PositionRow read(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT " + COLUMNS + " FROM meta WHERE id = 1")) {
             if (!row.next()) {
                 throw new CorruptDatabaseException("the meta row is missing");
             }
-            Meta meta = new Meta(
+            PositionRow meta = new PositionRow(
                     row.getLong(1),
                     row.getLong(2),
                     row.getLong(3),
@@ -43,7 +43,7 @@ final class MetaTable {
                 "INSERT OR REPLACE INTO meta (id, " + COLUMNS + ") VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     }
 
-    static void write(PreparedStatement statement, Checksum checksum, Meta meta) throws SQLException {
+    static void write(PreparedStatement statement, Checksum checksum, PositionRow meta) throws SQLException {
         statement.setLong(1, meta.clusterId());
         statement.setLong(2, meta.appliedIndex());
         statement.setLong(3, meta.appliedTerm());
@@ -57,7 +57,7 @@ final class MetaTable {
         statement.executeUpdate();
     }
 
-    private static long checksum(Checksum checksum, Meta meta) {
+    private static long checksum(Checksum checksum, PositionRow meta) {
         return checksum.ofNumbers(
                 meta.clusterId(),
                 meta.appliedIndex(),

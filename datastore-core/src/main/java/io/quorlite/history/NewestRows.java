@@ -21,11 +21,11 @@ final class NewestRows {
 
     /** Returns the number of keys that exist at the newest revision. */
     static long keys(Connection connection) throws SQLException {
-        return SqliteDatabase.number(connection, KEYS);
+        return SqliteDatabase.queryLong(connection, KEYS);
     }
 
     static HistoryHash hash(Connection connection) throws SQLException {
-        Meta meta = MetaTable.read(connection);
+        PositionRow meta = MetaTable.read(connection);
         long compacted = meta.compactRevision();
         if (meta.sweptRevision() >= compacted) { // no superseded rows remain
             return hash(connection, meta, row -> true);
@@ -38,9 +38,10 @@ final class NewestRows {
         }
     }
 
-    private static HistoryHash hash(Connection connection, Meta meta, HistoryHasher.Newest newest) throws SQLException {
+    private static HistoryHash hash(Connection connection, PositionRow meta, HistoryHasher.Newest newest)
+            throws SQLException {
         long compacted = meta.compactRevision();
-        int hash = new HistoryHasher(newest, compacted).hash(new RowReader(connection), meta.revision());
+        int hash = new HistoryHasher(newest, compacted).hash(new HistoryRowReader(connection), meta.revision());
         return new HistoryHash(hash, meta.revision(), compacted, meta.revision());
     }
 

@@ -34,7 +34,7 @@ final class ReadView implements KeySpace {
             StorePosition position,
             Supplier<StorePosition> published,
             KeyIndex index,
-            HotRows hot,
+            RowCache hot,
             @Nullable HistoryRows rows) {
         this.position = position;
         this.published = published;

@@ -29,7 +29,7 @@ final class RecordSum {
      *
      * @throws CorruptDatabaseException if records are missing or unexpected
      */
-    void verify(Meta meta) {
+    void verify(PositionRow meta) {
         if (records != meta.records() || sum != meta.recordSum()) {
             throw new CorruptDatabaseException(
                     "the database does not match its meta row: found " + records + " records, expected "

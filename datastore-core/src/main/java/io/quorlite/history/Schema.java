@@ -14,7 +14,7 @@ import java.sql.Statement;
  * <p>The value is the last column of the history table, so reading the other columns never follows its overflow pages.
  * Revisions only increase, so rows are always appended at the right edge of the b-tree.
  */
-final class Schema implements Tables<RowReader> {
+final class Schema implements Tables<HistoryRowReader> {
     static final Schema TABLES = new Schema();
 
     /** "QLDB" */
@@ -77,7 +77,7 @@ final class Schema implements Tables<RowReader> {
                 statement.executeUpdate(table);
             }
             try (PreparedStatement insert = MetaTable.prepareWrite(connection)) {
-                MetaTable.write(insert, new Checksum(), Meta.EMPTY);
+                MetaTable.write(insert, new Checksum(), PositionRow.EMPTY);
             }
             statement.executeUpdate("PRAGMA application_id = " + APPLICATION_ID);
             statement.executeUpdate("PRAGMA user_version = " + VERSION);
@@ -92,17 +92,17 @@ final class Schema implements Tables<RowReader> {
     }
 
     @Override
-    public RowReader reader(Connection connection, Runnable beforeQuery) throws SQLException {
-        return new RowReader(connection, beforeQuery);
+    public HistoryRowReader reader(Connection connection, Runnable beforeQuery) throws SQLException {
+        return new HistoryRowReader(connection, beforeQuery);
     }
 
     /** Checks that this binary can read the database, and returns its schema version. */
     static long check(Connection connection) throws SQLException {
-        long application = SqliteDatabase.number(connection, "PRAGMA application_id");
+        long application = SqliteDatabase.queryLong(connection, "PRAGMA application_id");
         if (application != APPLICATION_ID) {
             throw new StorageException("the file is not a Quorlite key-value database: application_id=" + application);
         }
-        long version = SqliteDatabase.number(connection, "PRAGMA user_version");
+        long version = SqliteDatabase.queryLong(connection, "PRAGMA user_version");
         if (version < 1 || version > LOADING) {
             throw new StorageException("the database has the unsupported schema version " + version
                     + "; this release supports versions 1 to " + LOADING);

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class SqliteKeySpace implements KeySpace {
     private final Writer writer;
     private final KeyIndex index;
-    private final HotRows hot;
+    private final RowCache cache;
     private final UnsavedRows unsaved;
     private final KeyReads reads;
     private final PreparedStatement insert;
     private long lastPacked;
     private long writtenBytes;
 
-    SqliteKeySpace(Writer writer, KeyIndex index, HotRows hot, UnsavedRows unsaved) throws SQLException {
+    SqliteKeySpace(Writer writer, KeyIndex index, RowCache cache, UnsavedRows unsaved) throws SQLException {
         this.writer = writer;
         this.index = index;
-        this.hot = hot;
+        this.cache = cache;
         this.unsaved = unsaved;
         // No compaction check is needed: compactions run on this same thread.
-        this.reads = new KeyReads(index, hot, new RowReader(writer.connection()), revision -> {});
+        this.reads = new KeyReads(index, cache, new HistoryRowReader(writer.connection()), revision -> {});
         this.insert = prepareInsert(writer.connection());
         this.lastPacked = Revision.lastOf(writer.revision());
     }
@@ -91,7 +91,7 @@ final class SqliteKeySpace implements KeySpace {
         unsaved.add(packed, kv);
         KeyHistory history = index.append(kv.key(), packed, kv.isTombstone(), kv.createRevision(), kv.version());
         if (!kv.isTombstone()) {
-            hot.keep(history, packed, kv);
+            cache.put(history, packed, kv);
         }
         lastPacked = packed;
         writtenBytes += kv.key().length() + kv.value().length();

@@ -28,14 +28,14 @@ final class SqliteStaging {
           checksum INTEGER NOT NULL
         ) STRICT""";
 
-    private static final String CREATE_PIECES = """
+    private static final String CREATE_CHUNKS = """
         CREATE TABLE staged_piece (
           position INTEGER PRIMARY KEY,        -- in the backup
           data     BLOB    NOT NULL
         ) STRICT""";
 
     /** Receives the chunks of a staged backup, in order. */
-    interface Pieces {
+    interface ChunkConsumer {
         void next(byte[] piece) throws SQLException;
     }
 
@@ -44,12 +44,12 @@ final class SqliteStaging {
 
     SqliteStaging(Writer writer) throws SQLException {
         this.writer = writer;
-        show(read(writer.connection()));
+        reportStagedBytes(read(writer.connection()));
     }
 
     /** Returns the state of the staged backup, or null if there is none. */
     static @Nullable Staging read(Connection connection) throws SQLException {
-        if (SqliteDatabase.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'staging'") == 0) {
+        if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'staging'") == 0) {
             return null;
         }
         try (Statement statement = connection.createStatement();
@@ -73,7 +73,7 @@ final class SqliteStaging {
      *
      * @throws CorruptDatabaseException if their total size or hash does not match {@code staging}
      */
-    static void readPieces(Connection connection, Staging staging, Pieces pieces) throws SQLException {
+    static void readChunks(Connection connection, Staging staging, ChunkConsumer pieces) throws SQLException {
         Staging found = Staging.of(staging.id(), staging.bytes());
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT data FROM staged_piece ORDER BY position")) {
@@ -93,7 +93,7 @@ final class SqliteStaging {
         drop();
         run(statement -> {
             statement.executeUpdate(CREATE_STAGING);
-            statement.executeUpdate(CREATE_PIECES);
+            statement.executeUpdate(CREATE_CHUNKS);
         });
         save(staging);
     }
@@ -130,21 +130,21 @@ final class SqliteStaging {
         } catch (SQLException e) {
             throw StorageException.of("staging a backup", e);
         }
-        show(staging);
+        reportStagedBytes(staging);
     }
 
     /**
      * Marks the staged backup for loading. The new schema version keeps binaries that would not load it from opening
      * the database.
      */
-    void decide(Staging decided) {
+    void markForLoading(Staging decided) {
         save(decided);
         run(statement -> statement.executeUpdate("PRAGMA user_version = " + Schema.LOADING));
     }
 
     void drop() {
         run(SqliteStaging::dropTables);
-        show(null);
+        reportStagedBytes(null);
         writer.shrunk();
     }
 
@@ -162,7 +162,7 @@ final class SqliteStaging {
     }
 
     /** Excludes the staged bytes from the in-use size, so that a staged backup does not cause writes to be rejected. */
-    private void show(@Nullable Staging staging) {
+    private void reportStagedBytes(@Nullable Staging staging) {
         writer.stagedBytes(staging == null ? 0 : staging.staged());
     }
 

@@ -13,11 +13,11 @@ import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseFiles;
 import io.quorlite.sqlite.DatabasePages;
 import io.quorlite.sqlite.DatabaseSize;
-import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.ReadConnection;
 import io.quorlite.sqlite.SqliteDatabase;
 import io.quorlite.sqlite.StoppedDatabase;
 import io.quorlite.sqlite.StorageException;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.statemachine.Staging;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -66,8 +66,8 @@ public final class SqliteStore implements Store {
         }
 
         @Override
-        public Bundle behind(Path copy) throws IOException {
-            return DatabasesBehind.in(copy, Files.size(copy));
+        public Bundle appendedDatabases(Path copy) throws IOException {
+            return AppendedDatabases.in(copy, Files.size(copy));
         }
 
         @Override
@@ -76,8 +76,8 @@ public final class SqliteStore implements Store {
         }
 
         @Override
-        public void verify(Path copy, Pace pace) throws IOException {
-            var unused = CopyCheck.verify(copy, pace);
+        public void verify(Path copy, Throttle pace) throws IOException {
+            var unused = CopyVerifier.verify(copy, pace);
         }
     };
 
@@ -87,12 +87,12 @@ public final class SqliteStore implements Store {
     private static final long TRANSACTION_BYTES = 2L * DatabasePages.BYTES;
 
     /** The size of the row cache: enough for a control plane's working set, and a small share of any heap. */
-    private static final long HOT_BYTES =
+    private static final long ROW_CACHE_BYTES =
             Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    private final SqliteDatabase<RowReader> database;
+    private final SqliteDatabase<HistoryRowReader> database;
     private final KeyIndex index;
-    private final HotRows hot;
+    private final RowCache cache;
     private final UnsavedRows unsaved = new UnsavedRows();
     private final Writer writer;
     private final SqliteKeySpace keySpace;
@@ -100,7 +100,7 @@ public final class SqliteStore implements Store {
     private final SqliteRecords records;
     private final SqliteStaging staging;
     private final Compaction compaction;
-    private final Packing packing;
+    private final PageDefragmenter packing;
     private final Checkpointer checkpointer;
 
     // Loaded at startup, handed out once and then released.
@@ -121,11 +121,11 @@ public final class SqliteStore implements Store {
 
     private record Published(StorePosition position, UnsavedRows.View unsaved) {}
 
-    private SqliteStore(SqliteDatabase<RowReader> database, HotRows hot, Consumer<Throwable> fatal)
+    private SqliteStore(SqliteDatabase<HistoryRowReader> database, RowCache cache, Consumer<Throwable> fatal)
             throws SQLException {
         this.database = database;
-        this.hot = hot;
-        Meta meta = MetaTable.read(database.writer());
+        this.cache = cache;
+        PositionRow meta = MetaTable.read(database.writer());
         RecordSum sum = new RecordSum();
         IndexLoader loader = new IndexLoader(meta);
         this.index = loader.load(database.writer(), sum);
@@ -136,12 +136,12 @@ public final class SqliteStore implements Store {
         this.published = new Published(StorePosition.of(meta), unsaved.view());
         this.savedIndex = meta.appliedIndex();
         this.writer = new Writer(database.writer(), meta);
-        this.keySpace = new SqliteKeySpace(writer, index, hot, unsaved);
+        this.keySpace = new SqliteKeySpace(writer, index, cache, unsaved);
         this.leases = new SqliteLeases(writer);
         this.records = new SqliteRecords(writer);
         this.staging = new SqliteStaging(writer);
         this.compaction = new Compaction(writer, index);
-        this.packing = new Packing(writer);
+        this.packing = new PageDefragmenter(writer);
         this.checkpointer = new Checkpointer(database, () -> savedIndex, fatal);
         log.info(
                 "opened database revision={} compactRevision={} appliedIndex={} appliedTerm={} records={}",
@@ -161,7 +161,7 @@ public final class SqliteStore implements Store {
      * @throws CorruptDatabaseException if any record that is read is corrupt
      */
     public static SqliteStore open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
-        return open(file, readConnections, HOT_BYTES, fatal);
+        return open(file, readConnections, ROW_CACHE_BYTES, fatal);
     }
 
     /**
@@ -171,9 +171,9 @@ public final class SqliteStore implements Store {
      */
     static SqliteStore open(Path file, int readConnections, long hotBytes, Consumer<Throwable> fatal)
             throws IOException {
-        SqliteDatabase<RowReader> database = openLoaded(file, readConnections);
+        SqliteDatabase<HistoryRowReader> database = openLoaded(file, readConnections);
         try {
-            return new SqliteStore(database, new HotRows(hotBytes), fatal);
+            return new SqliteStore(database, new RowCache(hotBytes), fatal);
         } catch (SQLException e) {
             database.abandon();
             throw StorageException.of("loading " + file, e);
@@ -187,8 +187,8 @@ public final class SqliteStore implements Store {
      * Opens the database. If a staged backup is marked for loading, it first replaces the data with that backup, so a
      * pending restore also completes after a crash.
      */
-    static SqliteDatabase<RowReader> openLoaded(Path file, int readConnections) throws IOException {
-        SqliteDatabase<RowReader> database = SqliteDatabase.open(file, Schema.TABLES, readConnections);
+    static SqliteDatabase<HistoryRowReader> openLoaded(Path file, int readConnections) throws IOException {
+        SqliteDatabase<HistoryRowReader> database = SqliteDatabase.open(file, Schema.TABLES, readConnections);
         Staging staging;
         try {
             staging = SqliteStaging.read(database.writer());
@@ -196,7 +196,7 @@ public final class SqliteStore implements Store {
             database.abandon();
             throw StorageException.of("checking for a staged backup in " + file, e);
         }
-        if (staging == null || !staging.isDecided()) {
+        if (staging == null || !staging.isMarkedForLoading()) {
             return database;
         }
         database.close();
@@ -271,8 +271,8 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public void decideStaging(Staging decided) {
-        staging.decide(decided);
+    public void markForLoading(Staging decided) {
+        staging.markForLoading(decided);
     }
 
     @Override
@@ -300,7 +300,7 @@ public final class SqliteStore implements Store {
             writer.commit();
             unsaved.clear();
         } else {
-            writer.leave();
+            writer.endBatch();
         }
         beforeVisible.run();
         publish(StorePosition.of(writer.meta()));
@@ -358,17 +358,17 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public boolean packSlice(boolean rows) {
+    public boolean defragmentSlice(boolean rows) {
         save();
         boolean done = packing.slice(rows);
-        checkpointer.batchCommitted(Packing.ROWS_MAX, Packing.BYTES_WRITTEN);
+        checkpointer.batchCommitted(PageDefragmenter.ROWS_MAX, PageDefragmenter.BYTES_WRITTEN);
         return done;
     }
 
     @Override
-    public boolean giveLogBack() {
+    public boolean releaseWal() {
         save();
-        return checkpointer.giveBack();
+        return checkpointer.truncateWal();
     }
 
     @Override
@@ -377,9 +377,9 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public void spareDisk(boolean little) {
+    public void minimizeDiskUse(boolean little) {
         save();
-        checkpointer.spareDisk(little);
+        checkpointer.setLowDiskSpace(little);
     }
 
     // ---- called by any thread
@@ -396,7 +396,7 @@ public final class SqliteStore implements Store {
             try {
                 return database.readers()
                         .read(rows -> evaluation.apply(
-                                new ReadView(seen.position, this::position, index, hot, seen.unsaved.over(rows))));
+                                new ReadView(seen.position, this::position, index, cache, seen.unsaved.over(rows))));
             } catch (ReadView.OvertakenException e) {
                 // Retry with a new view. Each retry needs another compaction at a newer revision, so the loop ends.
             }
@@ -417,7 +417,8 @@ public final class SqliteStore implements Store {
     public void prefetch(List<Bytes> keys) {
         Published seen = published; // read first: rows of later batches may not be readable yet
         database.readers().read(rows -> {
-            new KeyReads(index, hot, seen.unsaved.over(rows), compacted -> {}).prefetch(keys, seen.position.revision());
+            new KeyReads(index, cache, seen.unsaved.over(rows), compacted -> {})
+                    .prefetch(keys, seen.position.revision());
             return true;
         });
     }
@@ -425,7 +426,7 @@ public final class SqliteStore implements Store {
     @Override
     public <T> @Nullable T readInMemory(Function<KeySpace, T> evaluation) {
         try {
-            return evaluation.apply(new ReadView(position(), this::position, index, hot, null));
+            return evaluation.apply(new ReadView(position(), this::position, index, cache, null));
         } catch (KeyReads.NotInMemoryException | ReadView.OvertakenException e) {
             return null;
         }
@@ -447,7 +448,7 @@ public final class SqliteStore implements Store {
 
     @Override
     public HistoryHash hash(long revision) {
-        try (ReadConnection<RowReader> connection = database.openReader()) {
+        try (ReadConnection<HistoryRowReader> connection = database.openReader()) {
             while (true) {
                 Published seen = published;
                 StorePosition position = seen.position;
@@ -486,7 +487,7 @@ public final class SqliteStore implements Store {
     @Override
     public void checkIntegrity() {
         try (Connection snapshot = database.openSnapshot()) {
-            CopyCheck.verify(snapshot);
+            CopyVerifier.verify(snapshot);
         } catch (SQLException e) {
             throw StorageException.of("checking the database's integrity", e);
         }
@@ -528,7 +529,7 @@ public final class SqliteStore implements Store {
     public CopiedDatabase copyTo(Path target) throws IOException {
         database.copyTo(target);
         try {
-            return CopyCheck.numbers(target);
+            return CopyVerifier.readMetadata(target);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(target);
             throw e;
@@ -543,7 +544,7 @@ public final class SqliteStore implements Store {
      * @return null if there is no store, or if it cannot be read without modifying it
      */
     public static @Nullable StorePosition position(Path file) throws IOException {
-        return StoppedDatabase.ask(file, connection -> StorePosition.of(MetaTable.read(connection)));
+        return StoppedDatabase.read(file, connection -> StorePosition.of(MetaTable.read(connection)));
     }
 
     /** Copies the database of a stopped member; see {@link StoppedDatabase#copy}. */
@@ -556,7 +557,7 @@ public final class SqliteStore implements Store {
      * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
      */
     public static CopiedDatabase install(Path copy, Path file) throws IOException {
-        CopiedDatabase verified = CopyCheck.verify(copy);
+        CopiedDatabase verified = CopyVerifier.verify(copy);
         DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
         return verified;
     }

@@ -38,25 +38,25 @@ final class StagedBackup {
     static void load(Path file, Staging staging) throws IOException {
         Path loading = DatabaseFiles.sibling(file, ".loading");
         Files.deleteIfExists(loading);
-        DatabaseCopies.requireRoom(
+        DatabaseCopies.requireSpace(
                 staging.bytes(), Objects.requireNonNull(file.toAbsolutePath().getParent()));
-        Meta old;
+        PositionRow old;
         boolean replacesDatabases;
         try (Connection connection = DatabaseCopies.open(file)) {
             requireNewest(connection, staging);
             old = MetaTable.read(connection);
             write(connection, staging, loading);
             List<SystemRecord> records = SqliteRecords.load(connection, new RecordSum());
-            replacesDatabases =
-                    DatabasesBehind.take(loading, DatabaseFiles.numberedBeside(file), DatabaseBackup.shift(records));
+            replacesDatabases = AppendedDatabases.extract(
+                    loading, DatabaseFiles.sqlDirectory(file), DatabaseBackup.idOffset(records));
             StoreFile.load(loading, old, records, staging.revision());
         } catch (SQLException e) {
             throw StorageException.of("loading a backup into " + file, e);
         }
-        Path former = FormerDatabases.nameOf(file, staging.revision());
+        Path former = ReplacedDatabases.nameOf(file, staging.revision());
         keep(file, former);
         if (replacesDatabases) {
-            keepDatabases(DatabaseFiles.numberedBeside(file), FormerDatabases.databasesOf(former));
+            keepDatabases(DatabaseFiles.sqlDirectory(file), ReplacedDatabases.databasesOf(former));
         }
         DatabaseFiles.replace(loading, file);
         log.info("restored the database from a backup; the previous data is kept in {}", former);
@@ -77,7 +77,7 @@ final class StagedBackup {
 
     private static void write(Connection from, Staging staging, Path to) throws IOException, SQLException {
         try (OutputStream out = Files.newOutputStream(to)) {
-            SqliteStaging.readPieces(from, staging, piece -> {
+            SqliteStaging.readChunks(from, staging, piece -> {
                 try {
                     out.write(piece);
                 } catch (IOException e) {
@@ -94,7 +94,7 @@ final class StagedBackup {
      * missing.
      */
     private static void keepDatabases(Path databases, Path former) throws IOException {
-        FormerDatabases.deleteDirectory(former); // left by an interrupted attempt
+        ReplacedDatabases.deleteDirectory(former); // left by an interrupted attempt
         Files.createDirectories(former);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(databases, "*.db{,-wal}")) {
             for (Path file : files) {
@@ -113,7 +113,7 @@ final class StagedBackup {
             Files.createLink(former, file);
         } catch (UnsupportedOperationException | FileSystemException e) {
             log.info("cannot create a hard link to {}; copying the file instead", file);
-            DatabaseCopies.requireRoom(
+            DatabaseCopies.requireSpace(
                     Files.size(file),
                     Objects.requireNonNull(file.toAbsolutePath().getParent()));
             Files.copy(file, former);

@@ -8,7 +8,7 @@ import io.quorlite.mvcc.KeySpace;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.MvccException;
 import io.quorlite.sqlite.DatabaseSize;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.statemachine.LeaseStore;
 import io.quorlite.statemachine.StagingStore;
 import io.quorlite.statemachine.SystemStore;
@@ -64,10 +64,10 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         /**
          * Returns the SQL databases that are appended to the store in the file {@code copy}.
          *
-         * @throws io.quorlite.bundle.DamagedBundleException if they are not the databases that the store's system
+         * @throws io.quorlite.bundle.CorruptBundleException if they are not the databases that the store's system
          *     records list
          */
-        default Bundle behind(Path copy) throws IOException {
+        default Bundle appendedDatabases(Path copy) throws IOException {
             return new Bundle(0, List.of());
         }
 
@@ -81,7 +81,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
          *
          * @throws io.quorlite.sqlite.CorruptDatabaseException if the copy is corrupt
          */
-        default void verify(Path copy, Pace pace) throws IOException {}
+        default void verify(Path copy, Throttle pace) throws IOException {}
     }
 
     /**
@@ -158,7 +158,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * @param rows whether rows may be moved, which temporarily needs extra disk space
      * @return whether defragmentation is complete; the next call then starts from the beginning
      */
-    default boolean packSlice(boolean rows) {
+    default boolean defragmentSlice(boolean rows) {
         return true;
     }
 
@@ -167,7 +167,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      *
      * @return false if an active reader prevented it
      */
-    default boolean giveLogBack() {
+    default boolean releaseWal() {
         return true;
     }
 
@@ -180,7 +180,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Call it
      * between batches.
      */
-    default void spareDisk(boolean little) {}
+    default void minimizeDiskUse(boolean little) {}
 
     /** Returns the position of the last committed and visible batch. */
     StorePosition position();

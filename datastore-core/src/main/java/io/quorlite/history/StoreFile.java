@@ -4,10 +4,10 @@ import io.quorlite.auth.AuthBackup;
 import io.quorlite.mvcc.Revision;
 import io.quorlite.sqlite.DatabaseCopies;
 import io.quorlite.sqlite.DatabaseFiles;
-import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.SqliteDatabase;
 import io.quorlite.sqlite.StoppedDatabase;
 import io.quorlite.sqlite.StorageException;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.system.DatabaseBackup;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public final class StoreFile {
      *
      * @param head the first {@link #HEAD_LENGTH} bytes of a file, or fewer if the file is shorter
      */
-    public static boolean isOne(byte[] head) {
+    public static boolean isStoreFile(byte[] head) {
         return head.length == HEAD_LENGTH
                 && Arrays.equals(head, 0, SQLITE.length, SQLITE, 0, SQLITE.length)
                 && ByteBuffer.wrap(head).getInt(HEAD_LENGTH - Integer.BYTES) == Schema.APPLICATION_ID;
@@ -65,29 +65,29 @@ public final class StoreFile {
      * @param about the backup's metadata as name-value pairs
      * @param rounds the number of commit groups of each SQL database in the backup, by database id
      */
-    public static void detach(
-            Path copy, Path backup, Map<String, String> about, SortedMap<Long, Long> rounds, Pace pace)
+    public static void toBackup(
+            Path copy, Path backup, Map<String, String> about, SortedMap<Long, Long> rounds, Throttle pace)
             throws IOException {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
             connection.setAutoCommit(false); // one transaction, because a partial change could not be repeated
-            forgetStaged(connection);
+            dropStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
             addRecords(connection, DatabaseBackup.of(records, rounds));
-            describe(connection, about);
+            writeBackupMetadata(connection, about);
             connection.commit();
             connection.setAutoCommit(true);
-            DatabaseCopies.condense(connection, backup, pace);
+            DatabaseCopies.vacuumInto(connection, backup, pace);
         } catch (SQLException e) {
             throw StorageException.of("creating a backup from the snapshot " + copy, e);
         }
     }
 
     /**
-     * Rolls back the transaction that an interrupted {@link #detach} left in {@code copy}. Until then the file cannot
+     * Rolls back the transaction that an interrupted {@link #toBackup} left in {@code copy}. Until then the file cannot
      * be read.
      */
-    public static void settle(Path copy) {
+    public static void rollBackInterrupted(Path copy) {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
             Schema.check(connection);
         } catch (SQLException e) {
@@ -110,7 +110,7 @@ public final class StoreFile {
     }
 
     /** Removes any staged backup and its load marker, so that the database opens with its current data. */
-    private static void forgetStaged(Connection connection) throws SQLException {
+    private static void dropStaged(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             SqliteStaging.dropTables(statement);
             if (Schema.check(connection) == Schema.LOADING) {
@@ -122,7 +122,7 @@ public final class StoreFile {
     private static List<SystemRecord> removeRecords(Connection connection) throws SQLException {
         RecordSum removed = new RecordSum();
         List<SystemRecord> records = SqliteRecords.load(connection, removed);
-        Meta meta = MetaTable.read(connection);
+        PositionRow meta = MetaTable.read(connection);
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("DELETE FROM system");
         }
@@ -130,13 +130,13 @@ public final class StoreFile {
         return records;
     }
 
-    private static void write(Connection connection, Meta meta) throws SQLException {
+    private static void write(Connection connection, PositionRow meta) throws SQLException {
         try (PreparedStatement write = MetaTable.prepareWrite(connection)) {
             MetaTable.write(write, new Checksum(), meta);
         }
     }
 
-    static void describe(Connection connection, Map<String, String> about) throws SQLException {
+    static void writeBackupMetadata(Connection connection, Map<String, String> about) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE IF EXISTS " + ABOUT);
             statement.executeUpdate(
@@ -160,12 +160,12 @@ public final class StoreFile {
      * @param backup a file that is not in use; it is unusable after a failure. Its SQL databases are extracted next to
      *     it.
      */
-    public static void attach(Path backup, long revisionsSkipped) throws IOException {
-        var unused = DatabasesBehind.take(backup, DatabaseFiles.numberedBeside(backup), 0);
+    public static void toNewClusterDatabase(Path backup, long revisionsSkipped) throws IOException {
+        var unused = AppendedDatabases.extract(backup, DatabaseFiles.sqlDirectory(backup), 0);
         try (Connection connection = DatabaseCopies.openForChange(backup)) {
             Schema.TABLES.update(connection);
             List<SystemRecord> kept = removeRecords(connection);
-            Meta meta = MetaTable.read(connection);
+            PositionRow meta = MetaTable.read(connection);
             long revision = meta.revision() + revisionsSkipped;
             if (revision > Revision.MAIN_MAX / 2) {
                 throw new IOException("cannot restore at revision " + revision
@@ -192,7 +192,7 @@ public final class StoreFile {
      *
      * @param old the metadata of the database that is being replaced
      */
-    static void load(Path backup, Meta old, List<SystemRecord> records, long revision) throws IOException {
+    static void load(Path backup, PositionRow old, List<SystemRecord> records, long revision) throws IOException {
         try (Connection connection = DatabaseCopies.openForChange(backup)) {
             Schema.TABLES.update(connection);
             List<SystemRecord> kept = removeRecords(connection);
@@ -218,13 +218,13 @@ public final class StoreFile {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE " + ABOUT);
         }
-        Meta meta = MetaTable.read(connection);
+        PositionRow meta = MetaTable.read(connection);
         RecordSum before = new RecordSum();
         RecordSum after = new RecordSum();
         SqliteLeases.renewAll(connection, before, after);
         write(
                 connection,
-                new Meta(
+                new PositionRow(
                         clusterId,
                         appliedIndex,
                         appliedTerm,
@@ -239,7 +239,7 @@ public final class StoreFile {
     private static void addRecords(Connection connection, List<SystemRecord> records) throws SQLException {
         RecordSum added = new RecordSum();
         SqliteRecords.insert(connection, records, added);
-        Meta meta = MetaTable.read(connection);
+        PositionRow meta = MetaTable.read(connection);
         write(connection, meta.withRecords(meta.records() + added.records(), meta.recordSum() + added.sum()));
     }
 
@@ -248,11 +248,11 @@ public final class StoreFile {
      *
      * @throws StorageException if the file cannot be read
      */
-    public static Map<String, String> about(Path backup) {
+    public static Map<String, String> backupMetadata(Path backup) {
         Map<String, String> about = new TreeMap<>();
         try (Connection connection = DatabaseCopies.open(backup)) {
             Schema.check(connection);
-            if (SqliteDatabase.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + ABOUT + "'")
+            if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + ABOUT + "'")
                     == 0) {
                 return about;
             }
@@ -277,19 +277,19 @@ public final class StoreFile {
 
     /** Returns the system records of a stopped member, or null if they cannot be read without changing its database. */
     public static @Nullable List<SystemRecord> recordsOfStopped(Path file) throws IOException {
-        return StoppedDatabase.ask(file, connection -> SqliteRecords.load(connection, new RecordSum()));
+        return StoppedDatabase.read(file, connection -> SqliteRecords.load(connection, new RecordSum()));
     }
 
     /** Returns the position of a store file that is not open. */
     public static StorePosition position(Path file) throws IOException {
-        return CopyCheck.numbers(file).position();
+        return CopyVerifier.readMetadata(file).position();
     }
 
     /**
      * Computes the same hash as {@link Store#hash} for a store file. Takes time in proportion to the file's size, but
      * little memory.
      */
-    public static HistoryHash hash(Path file, Pace pace) throws IOException {
+    public static HistoryHash hash(Path file, Throttle pace) throws IOException {
         try (Connection connection = DatabaseCopies.open(file, pace)) {
             return NewestRows.hash(connection);
         } catch (SQLException e) {
@@ -325,7 +325,7 @@ public final class StoreFile {
      *
      * @throws io.quorlite.sqlite.CorruptDatabaseException if a check fails
      */
-    public static CopiedDatabase verify(Path file, Pace pace) throws IOException {
-        return CopyCheck.verify(file, pace);
+    public static CopiedDatabase verify(Path file, Throttle pace) throws IOException {
+        return CopyVerifier.verify(file, pace);
     }
 }

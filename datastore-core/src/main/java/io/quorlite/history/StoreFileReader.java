@@ -19,7 +19,7 @@ import java.util.List;
  */
 public final class StoreFileReader implements AutoCloseable {
     private final Connection connection;
-    private final Meta meta;
+    private final PositionRow meta;
 
     private StoreFileReader(Connection connection) throws SQLException {
         this.connection = connection;
@@ -76,7 +76,7 @@ public final class StoreFileReader implements AutoCloseable {
     public void history(Visitor visitor) throws IOException {
         RecordSum sum = new RecordSum();
         try {
-            new RowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
+            new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
                 sum.add(row.checksum());
                 visit(visitor, row);
                 return true;

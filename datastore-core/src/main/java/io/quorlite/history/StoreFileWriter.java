@@ -37,7 +37,7 @@ public final class StoreFileWriter implements AutoCloseable {
      * The keys whose newest version is attached to a lease that does not exist, each with that version's packed
      * revision.
      */
-    private final SortedMap<Bytes, Long> loose = new TreeMap<>();
+    private final SortedMap<Bytes, Long> orphanedKeys = new TreeMap<>();
 
     private long last = -1;
 
@@ -103,9 +103,9 @@ public final class StoreFileWriter implements AutoCloseable {
             throw StorageException.of("writing the history", e);
         }
         if (kv.lease() != 0 && !leases.contains(kv.lease())) {
-            loose.put(kv.key(), packed);
-        } else if (!loose.isEmpty()) {
-            loose.remove(kv.key());
+            orphanedKeys.put(kv.key(), packed);
+        } else if (!orphanedKeys.isEmpty()) {
+            orphanedKeys.remove(kv.key());
         }
     }
 
@@ -118,9 +118,9 @@ public final class StoreFileWriter implements AutoCloseable {
      */
     public int finish(long revision, long compactRevision) {
         try {
-            loosen();
+            detachOrphanedKeys();
             try (PreparedStatement write = MetaTable.prepareWrite(connection)) {
-                Meta meta = new Meta(0, 0, 0, 0, revision, compactRevision, -1, sum.records(), sum.sum());
+                PositionRow meta = new PositionRow(0, 0, 0, 0, revision, compactRevision, -1, sum.records(), sum.sum());
                 MetaTable.write(write, checksum, meta);
             }
             return hash();
@@ -130,11 +130,11 @@ public final class StoreFileWriter implements AutoCloseable {
     }
 
     /** Detaches keys from leases that do not exist. Such keys never expire, as was the case in the source store. */
-    private void loosen() throws SQLException {
-        RowReader rows = new RowReader(connection);
+    private void detachOrphanedKeys() throws SQLException {
+        HistoryRowReader rows = new HistoryRowReader(connection);
         try (PreparedStatement update =
                 connection.prepareStatement("UPDATE history SET lease = 0, checksum = ? WHERE revision = ?")) {
-            for (Map.Entry<Bytes, Long> entry : loose.entrySet()) {
+            for (Map.Entry<Bytes, Long> entry : orphanedKeys.entrySet()) {
                 long packed = entry.getValue();
                 KeyValue kv = rows.row(entry.getKey(), packed, true);
                 if (kv == null) {
@@ -167,9 +167,9 @@ public final class StoreFileWriter implements AutoCloseable {
      * Adds the backup metadata, which makes the file a backup, and commits. The file is then complete but not yet
      * synced.
      */
-    public void describe(Map<String, String> about) {
+    public void writeBackupMetadata(Map<String, String> about) {
         try (Statement statement = connection.createStatement()) {
-            StoreFile.describe(connection, about);
+            StoreFile.writeBackupMetadata(connection, about);
             statement.executeUpdate("COMMIT");
         } catch (SQLException e) {
             throw StorageException.of("finalizing the key-value store file", e);

@@ -11,7 +11,7 @@ package io.quorlite.history;
  */
 public record StorePosition(
         long revision, long compactRevision, long appliedIndex, long appliedTerm, long stateHash, long clusterId) {
-    static StorePosition of(Meta meta) {
+    static StorePosition of(PositionRow meta) {
         return new StorePosition(
                 meta.revision(),
                 meta.compactRevision(),

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * yet. The writer adds rows in revision order; readers use a {@link View}.
  */
 final class UnsavedRows {
-    private static final int ROWS_AT_FIRST = 32;
+    private static final int INITIAL_ROWS = 32;
 
-    private long[] revisions = new long[ROWS_AT_FIRST];
-    private KeyValue[] rows = new KeyValue[ROWS_AT_FIRST];
+    private long[] revisions = new long[INITIAL_ROWS];
+    private KeyValue[] rows = new KeyValue[INITIAL_ROWS];
     private int count;
 
     void add(long packed, KeyValue kv) {
@@ -31,8 +31,8 @@ final class UnsavedRows {
      */
     void clear() {
         if (count > 0) {
-            revisions = new long[ROWS_AT_FIRST];
-            rows = new KeyValue[ROWS_AT_FIRST];
+            revisions = new long[INITIAL_ROWS];
+            rows = new KeyValue[INITIAL_ROWS];
             count = 0;
         }
     }
@@ -62,7 +62,7 @@ final class UnsavedRows {
          * Combines these rows with those in the database. The queries of {@code stored} must start after this view was
          * published.
          */
-        HistoryRows over(RowReader stored) {
+        HistoryRows over(HistoryRowReader stored) {
             return count == 0 ? stored : new VisibleRows(this, stored);
         }
 
@@ -77,7 +77,7 @@ final class UnsavedRows {
         }
 
         /** Visits the unsaved rows from {@code from} to {@code to}, like {@link HistoryRows#history}. */
-        void history(long from, long to, RowReader.HistoryVisitor visitor, Checksum checksum) {
+        void history(long from, long to, HistoryRowReader.HistoryVisitor visitor, Checksum checksum) {
             int found = Arrays.binarySearch(revisions, 0, count, from);
             for (int i = found < 0 ? -found - 1 : found; i < count && revisions[i] <= to; i++) {
                 if (!visitor.row(HistoryRow.of(revisions[i], rows[i], checksum))) {

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class VisibleRows implements HistoryRows {
     private final UnsavedRows.View unsaved;
-    private final RowReader stored;
+    private final HistoryRowReader stored;
     private final Checksum checksum = new Checksum();
     private boolean enough;
 
-    VisibleRows(UnsavedRows.View unsaved, RowReader stored) {
+    VisibleRows(UnsavedRows.View unsaved, HistoryRowReader stored) {
         this.unsaved = unsaved;
         this.stored = stored;
     }
@@ -30,7 +30,7 @@ final class VisibleRows implements HistoryRows {
     }
 
     @Override
-    public void rows(List<RowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found) {
+    public void rows(List<HistoryRowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found) {
         stored.rows(wanted, withValues, found);
         for (int i = 0; i < wanted.size(); i++) {
             KeyValue kv = found[i] == null ? unsaved.find(wanted.get(i).packed()) : null;
@@ -41,7 +41,7 @@ final class VisibleRows implements HistoryRows {
     }
 
     @Override
-    public void history(long from, long to, RowReader.HistoryVisitor visitor) {
+    public void history(long from, long to, HistoryRowReader.HistoryVisitor visitor) {
         enough = false;
         if (from < unsaved.first()) {
             stored.history(from, Math.min(to, unsaved.first() - 1), row -> {

@@ -62,7 +62,7 @@ final class Writer {
 
     private volatile DatabaseSize size;
 
-    Writer(SQLiteConnection connection, Meta meta) throws SQLException {
+    Writer(SQLiteConnection connection, PositionRow meta) throws SQLException {
         this.connection = connection;
         // In auto-commit mode the driver tries a BEGIN for each statement, which fails and costs up to 5% of a put.
         connection.getConnectionConfig().setAutoCommit(false);
@@ -130,7 +130,7 @@ final class Writer {
     }
 
     /** Ends the batch without committing. The next batch continues in the same transaction. */
-    void leave() {
+    void endBatch() {
         requireOpen();
         open = false;
         unsaved = true;
@@ -197,7 +197,7 @@ final class Writer {
     }
 
     /** Returns the given number of free pages to the file system, as part of the open transaction. */
-    void giveBack(long pages) throws SQLException {
+    void releasePages(long pages) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             // executeUpdate runs the pragma to completion; a single step would free only one page.
             statement.executeUpdate("PRAGMA incremental_vacuum(" + pages + ")");
@@ -205,8 +205,8 @@ final class Writer {
         shrunk();
     }
 
-    Meta meta() {
-        return new Meta(
+    PositionRow meta() {
+        return new PositionRow(
                 clusterId,
                 appliedIndex,
                 appliedTerm,

@@ -9,27 +9,27 @@ import java.util.TreeMap;
  * ones. Two members therefore find a common index even if one lags far behind. Thread-safe, with a fixed size.
  *
  * <p>The database may be replaced while a comparison is in flight. Callers therefore read the generation,
- * {@link #life}, before they start, and results for an earlier generation are ignored.
+ * {@link #generation}, before they start, and results for an earlier generation are ignored.
  */
 public final class HashTrail {
     /** The content hash for an index at which the content cannot be compared. */
     public static final long NO_CONTENT = 0;
 
     /** The number of log indexes kept per level. */
-    private static final int PLACES = 32;
+    private static final int INDEXES_PER_LEVEL = 32;
 
     /**
-     * The number of levels. Each level's indexes are {@link #PLACES} times as far apart as the previous level's; the
+     * The number of levels. Each level's indexes are {@link #INDEXES_PER_LEVEL} times as far apart as the previous level's; the
      * last level reaches back 33 million entries.
      */
     private static final int LEVELS = 5;
 
-    private final long[][] indexes = new long[LEVELS][PLACES];
-    private final long[][] hashes = new long[LEVELS][PLACES];
-    private final long[][] contents = new long[LEVELS][PLACES];
+    private final long[][] indexes = new long[LEVELS][INDEXES_PER_LEVEL];
+    private final long[][] hashes = new long[LEVELS][INDEXES_PER_LEVEL];
+    private final long[][] contents = new long[LEVELS][INDEXES_PER_LEVEL];
     private Set<Long> comparedWith = Set.of();
-    private boolean silent;
-    private long life;
+    private boolean diverged;
+    private long generation;
 
     /**
      * Records the hashes after the entry at {@code index} was applied.
@@ -40,14 +40,14 @@ public final class HashTrail {
     public synchronized void add(long index, long hash, long content) {
         long place = index;
         for (int level = 0; level < LEVELS; level++) {
-            int slot = (int) (place % PLACES);
+            int slot = (int) (place % INDEXES_PER_LEVEL);
             indexes[level][slot] = index;
             hashes[level][slot] = hash;
             contents[level][slot] = content;
             if (slot != 0) {
                 return;
             }
-            place /= PLACES;
+            place /= INDEXES_PER_LEVEL;
         }
     }
 
@@ -60,14 +60,14 @@ public final class HashTrail {
             Arrays.fill(level, 0);
         }
         comparedWith = Set.of();
-        silent = false;
-        life++;
+        diverged = false;
+        generation++;
         add(index, hash, NO_CONTENT);
     }
 
     /** Returns the generation, which changes whenever the database is replaced or reopened. */
-    public synchronized long life() {
-        return life;
+    public synchronized long generation() {
+        return generation;
     }
 
     /**
@@ -75,7 +75,7 @@ public final class HashTrail {
      * recorded superset is kept: it is still true, and a member that is now missing may have diverged since.
      */
     public synchronized void compared(long inLife, Set<Long> members) {
-        if (inLife == life && !comparedWith.containsAll(members)) {
+        if (inLife == generation && !comparedWith.containsAll(members)) {
             comparedWith = Set.copyOf(members);
         }
     }
@@ -84,22 +84,22 @@ public final class HashTrail {
      * Marks the data of generation {@code inLife} as diverged. Its hashes are no longer reported, so that no member is
      * compared with it. Returns false if it was already marked or the generation is no longer current.
      */
-    public synchronized boolean silence(long inLife) {
-        boolean news = inLife == life && !silent;
-        silent |= news;
+    public synchronized boolean markDiverged(long inLife) {
+        boolean news = inLife == generation && !diverged;
+        diverged |= news;
         return news;
     }
 
     /** Returns whether the current data is known to have diverged. */
-    public synchronized boolean isSilent() {
-        return silent;
+    public synchronized boolean isDiverged() {
+        return diverged;
     }
 
     public synchronized Hashes hashes() {
         TreeMap<Long, Long> known = new TreeMap<>();
         TreeMap<Long, Long> whole = new TreeMap<>();
-        for (int level = 0; level < LEVELS && !silent; level++) {
-            for (int slot = 0; slot < PLACES; slot++) {
+        for (int level = 0; level < LEVELS && !diverged; level++) {
+            for (int slot = 0; slot < INDEXES_PER_LEVEL; slot++) {
                 long index = indexes[level][slot];
                 if (index > 0) {
                     known.put(index, hashes[level][slot]);
@@ -109,6 +109,6 @@ public final class HashTrail {
                 }
             }
         }
-        return new Hashes(known, whole, silent ? Set.of() : comparedWith);
+        return new Hashes(known, whole, diverged ? Set.of() : comparedWith);
     }
 }

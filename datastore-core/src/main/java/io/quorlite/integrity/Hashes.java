@@ -53,7 +53,7 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
     /**
      * Returns whether both members are known to have equal running and content hashes at the log index {@code place}.
      */
-    boolean isWholeAt(long place, Hashes other) {
+    boolean hasEqualContentAt(long place, Hashes other) {
         Long hash = byIndex.get(place);
         Long content = contents.get(place);
         return hash != null

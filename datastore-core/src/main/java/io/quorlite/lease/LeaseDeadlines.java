@@ -55,13 +55,13 @@ public final class LeaseDeadlines {
      */
     private static final int EXPIRIES_PER_SECOND_MAX = 750;
 
-    private static final Comparator<Deadline> BY_ATTENTION =
-            Comparator.comparingLong((Deadline d) -> d.attentionMillis).thenComparingLong(d -> d.id);
+    private static final Comparator<Deadline> BY_NEXT_CHECK =
+            Comparator.comparingLong((Deadline d) -> d.nextCheckMillis).thenComparingLong(d -> d.id);
     private static final Comparator<Deadline> BY_CHECKPOINT =
             Comparator.comparingLong((Deadline d) -> d.checkpointMillis).thenComparingLong(d -> d.id);
 
     private final TreeMap<Long, Deadline> deadlines = new TreeMap<>();
-    private final TreeSet<Deadline> byAttention = new TreeSet<>(BY_ATTENTION);
+    private final TreeSet<Deadline> byNextCheck = new TreeSet<>(BY_NEXT_CHECK);
     private final TreeSet<Deadline> byCheckpoint = new TreeSet<>(BY_CHECKPOINT);
     private boolean leading;
     private long latestMillis = Long.MIN_VALUE; // the latest time passed in so far
@@ -173,10 +173,10 @@ public final class LeaseDeadlines {
     public synchronized List<Long> expired(long givenMillis, int limit) {
         long nowMillis = latest(givenMillis);
         List<Long> expired = new ArrayList<>();
-        while (expired.size() < limit && !byAttention.isEmpty() && byAttention.first().attentionMillis <= nowMillis) {
-            Deadline deadline = byAttention.first();
+        while (expired.size() < limit && !byNextCheck.isEmpty() && byNextCheck.first().nextCheckMillis <= nowMillis) {
+            Deadline deadline = byNextCheck.first();
             expired.add(deadline.id);
-            lookAgainAt(deadline, nowMillis + RETRY_MILLIS);
+            scheduleExpiryCheck(deadline, nowMillis + RETRY_MILLIS);
         }
         return expired;
     }
@@ -228,7 +228,7 @@ public final class LeaseDeadlines {
 
     private void clear() {
         deadlines.clear();
-        byAttention.clear();
+        byNextCheck.clear();
         byCheckpoint.clear();
     }
 
@@ -236,31 +236,31 @@ public final class LeaseDeadlines {
         Deadline deadline = new Deadline(lease.id(), lease.ttlSeconds(), expiryMillis);
         deadline.recorded = lease.remainingSeconds() > 0;
         deadlines.put(deadline.id, deadline);
-        byAttention.add(deadline);
+        byNextCheck.add(deadline);
         scheduleCheckpoint(deadline, nowMillis);
     }
 
     private void forget(@Nullable Deadline deadline) {
         if (deadline != null) {
             deadlines.remove(deadline.id);
-            byAttention.remove(deadline);
+            byNextCheck.remove(deadline);
             byCheckpoint.remove(deadline);
         }
     }
 
     private void expireAt(Deadline deadline, long expiryMillis) {
         deadline.expiryMillis = expiryMillis;
-        lookAgainAt(deadline, expiryMillis);
+        scheduleExpiryCheck(deadline, expiryMillis);
     }
 
     /**
      * Sets the time at which a lease is next checked for expiry. That time is the set's sort key, so the element is
      * removed before the change and added again after it.
      */
-    private void lookAgainAt(Deadline deadline, long attentionMillis) {
-        byAttention.remove(deadline);
-        deadline.attentionMillis = attentionMillis;
-        byAttention.add(deadline);
+    private void scheduleExpiryCheck(Deadline deadline, long attentionMillis) {
+        byNextCheck.remove(deadline);
+        deadline.nextCheckMillis = attentionMillis;
+        byNextCheck.add(deadline);
     }
 
     private void scheduleCheckpoint(Deadline deadline, long nowMillis) {
@@ -274,7 +274,7 @@ public final class LeaseDeadlines {
     private void spread() {
         long windowMillis = Long.MIN_VALUE;
         int inWindow = 0;
-        for (Deadline deadline : List.copyOf(byAttention)) {
+        for (Deadline deadline : List.copyOf(byNextCheck)) {
             if (deadline.expiryMillis >= windowMillis + 1_000 || windowMillis == Long.MIN_VALUE) {
                 windowMillis = deadline.expiryMillis;
                 inWindow = 0;
@@ -290,14 +290,14 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * The deadlines of one lease. Some fields are sort keys of the sets; see {@link #lookAgainAt} for how to change
+     * The deadlines of one lease. Some fields are sort keys of the sets; see {@link #scheduleExpiryCheck} for how to change
      * them.
      */
     private static final class Deadline {
         private final long id;
         private final long ttlSeconds;
         private long expiryMillis;
-        private long attentionMillis;
+        private long nextCheckMillis;
         private long checkpointMillis;
 
         /** Whether the replicated table may hold a checkpoint that is shorter than the full TTL. */
@@ -310,7 +310,7 @@ public final class LeaseDeadlines {
             this.id = id;
             this.ttlSeconds = ttlSeconds;
             this.expiryMillis = expiryMillis;
-            this.attentionMillis = expiryMillis;
+            this.nextCheckMillis = expiryMillis;
         }
     }
 }

@@ -1,6 +1,4 @@
 package io.quorlite.members;
-import java.util.function.LongSupplier;
-import java.util.OptionalLong;
 
 import io.quorlite.members.Alarm.Type;
 import io.quorlite.mvcc.Bytes;
@@ -15,11 +13,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,31 +41,35 @@ public final class Alarms implements MemberBelongings {
     private static final String DIFFERS = "differs-at-";
 
     /** The prefix of the heap size that a member publishes with its detected alarms. Earlier releases ignore the word. */
-private static final String HEAP = "heap-";
+    private static final String HEAP = "heap-";
 
-private final Replication replication;
+    private final Replication replication;
     private final ClusterRecords records;
-    private final Supplier<Set<Type>> found;
+    private final Supplier<Set<Type>> detected;
     private final LongSupplier tightHeapBytes;
-private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
     /**
- * @param found supplies the alarms that this member currently detects about itself
- * @param tightHeapBytes supplies this member's heap size while its key index is near the limit, and 0 otherwise
- */
-public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found, LongSupplier tightHeapBytes) {
-this.tightHeapBytes = tightHeapBytes;
+     * @param detected supplies the alarms that this member currently detects about itself
+     * @param tightHeapBytes supplies this member's heap size while its key index is near the limit, and 0 otherwise
+     */
+    public Alarms(
+            Replication replication,
+            ClusterRecords records,
+            Supplier<Set<Type>> detected,
+            LongSupplier tightHeapBytes) {
+        this.tightHeapBytes = tightHeapBytes;
         this.replication = replication;
         this.records = records;
-        this.found = found;
+        this.detected = detected;
         changed();
     }
 
     /** Returns all detected and raised alarms known to this member, sorted by type and member id. */
     public List<Alarm> all() {
         long self = replication.status().memberId();
-        Stream<Alarm> own = found.get().stream().map(type -> new Alarm(self, type));
+        Stream<Alarm> own = detected.get().stream().map(type -> new Alarm(self, type));
         Stream<Alarm> others = records.list(FOUND).stream()
                 .filter(told -> memberOf(told) != self)
                 .flatMap(told -> types(told).stream().map(type -> new Alarm(memberOf(told), type)));
@@ -85,11 +89,15 @@ this.tightHeapBytes = tightHeapBytes;
     }
 
     /** Returns the smallest heap, in bytes, of the members that report a key index near its limit, or nothing if no member does. */
-public OptionalLong smallestTightHeap() {
-return records.list(FOUND).stream().flatMap(known -> words(known).stream()).filter(word -> word.startsWith(HEAP)).mapToLong(word -> Long.parseLong(word.substring(HEAP.length()))).min();
-}
+    public OptionalLong smallestTightHeap() {
+        return records.list(FOUND).stream()
+                .flatMap(known -> words(known).stream())
+                .filter(word -> word.startsWith(HEAP))
+                .mapToLong(word -> Long.parseLong(word.substring(HEAP.length())))
+                .min();
+    }
 
-private Stream<Alarm> raised() {
+    private Stream<Alarm> raised() {
         return records.list(RAISED).stream()
                 .flatMap(known -> types(known).stream().map(type -> new Alarm(memberOf(known), type)));
     }
@@ -167,11 +175,11 @@ private Stream<Alarm> raised() {
     public void tick() {
         String name = FOUND + MemberRecords.hex(replication.status().memberId());
         List<String> published = records.get(name).map(Alarms::words).orElse(List.of());
-List<String> now = replication.members().size() > 1 ? ownWords() : List.of();
-if (!now.equals(published) && telling.compareAndSet(false, true)) {
-Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(String.join(" ", now)));
+        List<String> now = replication.members().size() > 1 ? ownWords() : List.of();
+        if (!now.equals(published) && publishing.compareAndSet(false, true)) {
+            Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(String.join(" ", now)));
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
+                    .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }
     }
 
@@ -195,9 +203,12 @@ Change change = new Change(name, now.isEmpty() ? null : Bytes.utf8(String.join("
     }
 
     private List<String> ownWords() {
-long heapBytes = tightHeapBytes.getAsLong();
-return Stream.concat(found.get().stream().sorted().map(Type::name), heapBytes > 0 ? Stream.of(HEAP + heapBytes) : Stream.empty()).toList();
-}
+        long heapBytes = tightHeapBytes.getAsLong();
+        return Stream.concat(
+                        detected.get().stream().sorted().map(Type::name),
+                        heapBytes > 0 ? Stream.of(HEAP + heapBytes) : Stream.empty())
+                .toList();
+    }
 
     /** Parses the alarm types in a record, ignoring unknown types from later versions. */
     private static Set<Type> types(SystemRecord known) {

@@ -27,18 +27,18 @@ public final class ClusterVersion {
     private static final long BEGIN_SECONDS_MAX = 10;
 
     private final ClusterRecords records;
-    private final Release without;
+    private final Release assumed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private volatile Release current;
 
     /**
-     * @param without the version to assume while there is no record. It is {@link Release#THIS} for a member that
+     * @param assumed the version to assume while there is no record. It is {@link Release#THIS} for a member that
      *     creates a cluster alone, because that member writes the record first and later members read it
      */
-    public ClusterVersion(ClusterRecords records, Release without) {
+    public ClusterVersion(ClusterRecords records, Release assumed) {
         this.records = records;
-        this.without = without;
+        this.assumed = assumed;
         this.current = recorded();
     }
 
@@ -129,7 +129,7 @@ public final class ClusterVersion {
      * Returns whether the version record exists. A cluster that is still forming has none, nor does one created by
      * {@link Release#FIRST}.
      */
-    boolean isSaid() {
+    boolean hasRecord() {
         return known().isPresent();
     }
 
@@ -137,8 +137,8 @@ public final class ClusterVersion {
      * Returns whether this member created the cluster alone with this release, so that the version is known even
      * without a record.
      */
-    boolean isFromTheBeginning() {
-        return without.equals(Release.THIS);
+    boolean isSoleFounder() {
+        return assumed.equals(Release.THIS);
     }
 
     /** Returns a transaction condition that holds if the version record has not changed since this call. */
@@ -152,7 +152,7 @@ public final class ClusterVersion {
      * when admitting a member of an older release.
      */
     public static SystemTxn.Change interrupted() {
-        return new SystemTxn.Change(VersionCall.RECORD, null);
+        return new SystemTxn.Change(VersionPoll.RECORD, null);
     }
 
     static SystemTxn.Change to(Release release) {
@@ -161,7 +161,7 @@ public final class ClusterVersion {
 
     /** Returns the version read directly from the records. {@link #current} is updated slightly later. */
     Release recorded() {
-        return known().orElse(without);
+        return known().orElse(assumed);
     }
 
     private Optional<Release> known() {

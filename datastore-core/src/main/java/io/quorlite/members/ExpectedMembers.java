@@ -41,7 +41,7 @@ public final class ExpectedMembers {
     private final Replication replication;
     private final ClusterRecords records;
     private final BooleanSupplier automaticRoles;
-    private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> inProgress = CompletableFuture.completedFuture(null);
 
     /**
      * @param automaticRoles whether automatic role management promotes members
@@ -102,7 +102,7 @@ public final class ExpectedMembers {
         List<ExpectedMember> all = replication.status().isLeader() ? known.members() : List.of();
         Set<Long> reached = replication.reach(
                 all.stream().map(each -> member(each, hex(each))).toList());
-        if (all.isEmpty() || !underWay.isDone()) {
+        if (all.isEmpty() || !inProgress.isDone()) {
             return;
         }
         Set<Long> former = replication.formerMembers().stream().map(Member::id).collect(Collectors.toSet());
@@ -119,7 +119,7 @@ public final class ExpectedMembers {
                     || former.contains(each.id())
                     || votes
                     || (member != null && (each.learner() || automaticRoles.getAsBoolean()))) {
-                underWay = replace(known, known.with(each, null));
+                inProgress = replace(known, known.with(each, null));
                 return;
             }
             if (attributes.of(each.id()).joining()) {
@@ -129,11 +129,11 @@ public final class ExpectedMembers {
                 continue; // the promotion would time out and delay later changes
             }
             if (member != null) {
-                underWay = followed(each, new MemberChange.Promote(each.id()));
+                inProgress = followed(each, new MemberChange.Promote(each.id()));
                 return;
             }
             if (reached.contains(each.id())) {
-                underWay = followed(each, new MemberChange.AddLearner(member(each, hex(each))));
+                inProgress = followed(each, new MemberChange.AddLearner(member(each, hex(each))));
                 return;
             }
         }

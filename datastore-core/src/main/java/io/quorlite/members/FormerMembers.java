@@ -33,7 +33,7 @@ public final class FormerMembers {
     private final Replication replication;
     private final ClusterRecords records;
     private final Executor executor;
-    private final List<MemberBelongings> belongings = new CopyOnWriteArrayList<>();
+    private final List<MemberBelongings> cleanups = new CopyOnWriteArrayList<>();
     private final AtomicBoolean due = new AtomicBoolean(true);
     private volatile Set<Long> seen = Set.of();
 
@@ -44,11 +44,11 @@ public final class FormerMembers {
         this.replication = replication;
         this.records = records;
         this.executor = executor;
-        belongings.add(this::attributes);
+        cleanups.add(this::attributes);
     }
 
-    public void with(MemberBelongings more) {
-        belongings.add(more);
+    public void addCleanup(MemberBelongings more) {
+        cleanups.add(more);
         due.set(true);
     }
 
@@ -88,7 +88,7 @@ public final class FormerMembers {
     private CompletableFuture<Void> clear(int transactions) {
         List<Change> left;
         try {
-            left = left();
+            left = remainingChanges();
         } catch (RuntimeException e) { // an unreadable record is no reason to stop serving
             log.error("cannot delete the system records of removed members", e);
             return CompletableFuture.completedFuture(null);
@@ -109,13 +109,13 @@ public final class FormerMembers {
         }
     }
 
-    private List<Change> left() {
+    private List<Change> remainingChanges() {
         Set<Long> former = ids();
         if (former.isEmpty()) {
             return List.of();
         }
         Map<String, Change> byName = new LinkedHashMap<>();
-        for (MemberBelongings each : belongings) {
+        for (MemberBelongings each : cleanups) {
             each.leftOf(former).forEach(change -> byName.putIfAbsent(change.name(), change));
         }
         return List.copyOf(byName.values());

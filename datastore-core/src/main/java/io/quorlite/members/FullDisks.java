@@ -20,7 +20,7 @@ public final class FullDisks implements MemberBelongings {
     private final Replication replication;
     private final ClusterRecords records;
     private final BooleanSupplier full;
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile boolean majority;
 
     /**
@@ -33,7 +33,7 @@ public final class FullDisks implements MemberBelongings {
     }
 
     /** Returns whether so many voters have full disks that no quorum has free space. */
-    public boolean isMajority() {
+    public boolean isQuorumFull() {
         return majority;
     }
 
@@ -50,10 +50,10 @@ public final class FullDisks implements MemberBelongings {
         majority = voters > 1 && withRoom < voters / 2 + 1;
         long self = replication.status().memberId();
         boolean now = members.size() > 1 && full.getAsBoolean();
-        if (now != isFull(self) && telling.compareAndSet(false, true)) {
+        if (now != isFull(self) && publishing.compareAndSet(false, true)) {
             SystemTxn.Change change = new SystemTxn.Change(name(self), now ? Bytes.utf8("full") : null);
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
+                    .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Handover {
     private static final Logger log = LoggerFactory.getLogger(Handover.class);
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
     private static final int TRANSFERS_MAX = 3;
 
     private final String name;
@@ -100,12 +100,12 @@ public final class Handover {
         log.info("{} is stopping and requests that another member replace it as a voter", name);
         return attributes.change(memberId, known -> known.stopping(true)).thenCompose(changed -> {
             CompletableFuture<Void> done = new CompletableFuture<>();
-            later(done, () -> changed ? voteless(deadlineNanos) : vote(deadlineNanos));
+            later(done, () -> changed ? awaitDemotion(deadlineNanos) : vote(deadlineNanos));
             return done;
         });
     }
 
-    private CompletableFuture<Void> voteless(long deadlineNanos) {
+    private CompletableFuture<Void> awaitDemotion(long deadlineNanos) {
         boolean gone = !votes();
         if (gone || isOver(deadlineNanos)) {
             log.info(
@@ -116,7 +116,7 @@ public final class Handover {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        later(done, () -> voteless(deadlineNanos));
+        later(done, () -> awaitDemotion(deadlineNanos));
         return done;
     }
 
@@ -153,7 +153,7 @@ public final class Handover {
 
     private void later(CompletableFuture<Void> done, Step step) {
         try {
-            timer.schedule(() -> follow(done, step), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> follow(done, step), POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
             done.complete(null);
         }
@@ -173,7 +173,7 @@ public final class Handover {
      * Clears the {@code stopping} attribute left by the previous process run. Call it periodically while a leader is
      * known.
      */
-    public void settle() {
+    public void clearStopping() {
         if (settled || settling || handingOver) {
             return;
         }

@@ -51,12 +51,12 @@ public final class MemberRecords {
      * Sets a member's requested role to voter, as an operator's role assignment does. Completes with false on a
      * conflict.
      */
-    public CompletableFuture<Boolean> wishForVote(long memberId) {
+    public CompletableFuture<Boolean> requestVoterRole(long memberId) {
         return change(memberId, known -> known.wishing(Role.VOTER));
     }
 
     /** Decodes the attributes. An unreadable record counts as no attributes, so that role management continues. */
     private MemberAttributes decoded(SystemRecord record) {
-        return unreadable.tried(record, MemberAttributes::decode).orElse(MemberAttributes.NONE);
+        return unreadable.tryDecode(record, MemberAttributes::decode).orElse(MemberAttributes.NONE);
     }
 }

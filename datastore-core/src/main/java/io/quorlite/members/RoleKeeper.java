@@ -38,19 +38,19 @@ public final class RoleKeeper {
      */
     public static final long TICK_MILLIS = 500;
 
-    static final long ASIDE_MILLIS_MIN = 1_000;
-    static final long ASIDE_MILLIS_MAX = 60_000;
+    static final long BACKOFF_MILLIS_MIN = 1_000;
+    static final long BACKOFF_MILLIS_MAX = 60_000;
 
     /** The retry delay while another membership change is in progress. */
     private static final long PAUSE_MILLIS = 250;
 
     /** The pseudo member id under which the backoff of planning as a whole is stored. */
-    private static final long NOBODY = 0;
+    private static final long PLANNER = 0;
 
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
 
     /** A member's backoff after a failed change: when it ends, and how long the next one lasts. */
-    private record Aside(long untilMillis, long nextMillis) {}
+    private record Backoff(long untilMillis, long nextMillis) {}
 
     private final String name;
     private final Replication replication;
@@ -64,7 +64,7 @@ public final class RoleKeeper {
 
     private final UnreadableRecords unreadable = new UnreadableRecords();
     private final Object lock = new Object();
-    private final TreeMap<Long, Aside> aside = new TreeMap<>();
+    private final TreeMap<Long, Backoff> backoffs = new TreeMap<>();
     private boolean leads;
     private long leadsSinceMillis;
     private boolean busy;
@@ -102,7 +102,7 @@ public final class RoleKeeper {
         synchronized (lock) {
             leads = true;
             leadsSinceMillis = nowMillis();
-            aside.clear();
+            backoffs.clear();
         }
         wake();
     }
@@ -122,7 +122,7 @@ public final class RoleKeeper {
             return Optional.empty();
         }
         return Optional.of(records.get(RoleTargets.RECORD_NAME)
-                .flatMap(record -> unreadable.tried(record, RoleTargets::decode))
+                .flatMap(record -> unreadable.tryDecode(record, RoleTargets::decode))
                 .orElse(configured));
     }
 
@@ -132,14 +132,14 @@ public final class RoleKeeper {
      */
     public void wake() {
         try {
-            executor.execute(this::look);
+            executor.execute(this::poll);
         } catch (RejectedExecutionException e) {
             log.debug("{} is closing", name);
         }
     }
 
     /** Checks the members and starts the next role change, if one is needed and none is in progress. */
-    public void look() {
+    public void poll() {
         Optional<RoleTargets> targets = targets();
         if (targets.isEmpty() || !mayBegin()) {
             return;
@@ -148,7 +148,7 @@ public final class RoleKeeper {
         try {
             change = next(targets.get());
         } catch (RuntimeException e) { // no reason to stop serving
-            log.error("{} could not plan role changes and retries in {} ms", name, putAside(NOBODY), e);
+            log.error("{} could not plan role changes and retries in {} ms", name, backOff(PLANNER), e);
             change = null;
         }
         if (change == null) {
@@ -158,7 +158,7 @@ public final class RoleKeeper {
 
     private boolean mayBegin() {
         synchronized (lock) {
-            boolean mayBegin = leads && !busy && !isAside(NOBODY);
+            boolean mayBegin = leads && !busy && !isBackedOff(PLANNER);
             again = leads && busy;
             busy |= mayBegin;
             return mayBegin;
@@ -181,7 +181,7 @@ public final class RoleKeeper {
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
         List<RoleMember> members = view.members().stream().map(this::considered).toList();
         OptionalLong successor = RolePlanner.successor(members);
-        if (successor.isPresent() && !isAside(successor.getAsLong())) {
+        if (successor.isPresent() && !isBackedOff(successor.getAsLong())) {
             long id = successor.getAsLong();
             log.info(
                     "{} is transferring leadership to {} because it should not remain the leader",
@@ -190,7 +190,7 @@ public final class RoleKeeper {
             return followed(id, replication.transferLeadership(id));
         }
         RoleChange change = RolePlanner.next(members, targets).orElse(null);
-        if (change == null || isAside(change.memberId())) {
+        if (change == null || isBackedOff(change.memberId())) {
             return null;
         }
         Role before = members.stream()
@@ -199,7 +199,7 @@ public final class RoleKeeper {
                 .findFirst()
                 .orElseThrow();
         boolean demotesVoter = before == Role.VOTER && change.role() != Role.VOTER;
-        if (demotesVoter && listensSinceShortly() && RolePlanner.lacksReplacementVoter(members, targets)) {
+        if (demotesVoter && isNewLeader() && RolePlanner.lacksReplacementVoter(members, targets)) {
             return null; // the standby's first response to this new leader may still be in flight
         }
         logDecision(change, before);
@@ -230,8 +230,8 @@ public final class RoleKeeper {
      * as offline.
      */
     private RoleMember considered(RoleMember m) {
-        boolean online = m.online() || listensSinceShortly() && m.role() == Role.VOTER;
-        boolean caughtUp = m.caughtUp() && (m.role() == Role.VOTER || !isAside(m.id()));
+        boolean online = m.online() || isNewLeader() && m.role() == Role.VOTER;
+        boolean caughtUp = m.caughtUp() && (m.role() == Role.VOTER || !isBackedOff(m.id()));
         return new RoleMember(
                 m.id(),
                 m.role(),
@@ -271,7 +271,7 @@ public final class RoleKeeper {
     private CompletableFuture<?> followed(long memberId, CompletableFuture<?> change) {
         return change.whenComplete((done, failure) -> {
             if (failure == null) {
-                forgive(memberId);
+                clearBackoff(memberId);
             } else {
                 failed(memberId, failure);
             }
@@ -287,7 +287,7 @@ public final class RoleKeeper {
             pause();
             return;
         }
-        long millis = putAside(memberId);
+        long millis = backOff(memberId);
         log.warn(
                 "{} could not change the role of {} and retries in {} ms: {}",
                 name,
@@ -298,33 +298,33 @@ public final class RoleKeeper {
 
     private void pause() {
         synchronized (lock) {
-            aside.put(NOBODY, new Aside(nowMillis() + PAUSE_MILLIS, ASIDE_MILLIS_MIN));
+            backoffs.put(PLANNER, new Backoff(nowMillis() + PAUSE_MILLIS, BACKOFF_MILLIS_MIN));
         }
     }
 
-    private void forgive(long memberId) {
+    private void clearBackoff(long memberId) {
         synchronized (lock) {
-            aside.remove(memberId);
+            backoffs.remove(memberId);
         }
     }
 
-    private long putAside(long memberId) {
+    private long backOff(long memberId) {
         synchronized (lock) {
-            Aside before = aside.get(memberId);
-            long millis = before == null ? ASIDE_MILLIS_MIN : before.nextMillis;
-            aside.put(memberId, new Aside(nowMillis() + millis, Math.min(ASIDE_MILLIS_MAX, 2 * millis)));
+            Backoff before = backoffs.get(memberId);
+            long millis = before == null ? BACKOFF_MILLIS_MIN : before.nextMillis;
+            backoffs.put(memberId, new Backoff(nowMillis() + millis, Math.min(BACKOFF_MILLIS_MAX, 2 * millis)));
             return millis;
         }
     }
 
-    private boolean isAside(long memberId) {
+    private boolean isBackedOff(long memberId) {
         synchronized (lock) {
-            Aside one = aside.get(memberId);
+            Backoff one = backoffs.get(memberId);
             return one != null && nowMillis() < one.untilMillis;
         }
     }
 
-    private boolean listensSinceShortly() {
+    private boolean isNewLeader() {
         synchronized (lock) {
             return nowMillis() - leadsSinceMillis < view.offlineMillis();
         }

@@ -13,18 +13,18 @@ final class UnreadableRecords {
     private static final Logger log = LoggerFactory.getLogger(UnreadableRecords.class);
 
     // last version logged, by record name
-    private final ConcurrentSkipListMap<String, Long> complained = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, Long> logged = new ConcurrentSkipListMap<>();
 
     /**
      * Returns the decoded record, or empty if it is unreadable.
      *
      * @param decode throws {@code IllegalArgumentException} for an unreadable value
      */
-    <T> Optional<T> tried(SystemRecord record, Function<Bytes, T> decode) {
+    <T> Optional<T> tryDecode(SystemRecord record, Function<Bytes, T> decode) {
         try {
             return Optional.of(decode.apply(record.value()));
         } catch (IllegalArgumentException e) {
-            Long before = complained.put(record.name(), record.version());
+            Long before = logged.put(record.name(), record.version());
             if (before == null || before != record.version()) {
                 log.warn("cannot decode the system record {}: {}", record.name(), e.getMessage());
             }

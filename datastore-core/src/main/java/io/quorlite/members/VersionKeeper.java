@@ -32,16 +32,16 @@ public final class VersionKeeper implements MemberBelongings {
     private final ClusterRecords records;
     private final ClusterVersion version;
     private final BooleanSupplier founding;
-    private final Consumer<Release> given;
-    private final VersionCall call;
-    private final FirstVersion first;
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final Consumer<Release> versionListener;
+    private final VersionPoll call;
+    private final InitialVersion first;
+    private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile boolean changed = true;
     private int rest; // used only by the ticking thread
 
     /**
      * @param founding whether this is an initial member of a cluster that had no version at the last check
-     * @param given receives the cluster version, repeatedly
+     * @param versionListener receives the cluster version, repeatedly
      * @param random generates request numbers that differ from those of other members
      */
     public VersionKeeper(
@@ -49,16 +49,16 @@ public final class VersionKeeper implements MemberBelongings {
             ClusterRecords records,
             ClusterVersion version,
             BooleanSupplier founding,
-            Consumer<Release> given,
+            Consumer<Release> versionListener,
             LongSupplier random,
             LongSupplier nanoClock) {
         this.replication = replication;
         this.records = records;
         this.version = version;
         this.founding = founding;
-        this.given = given;
-        this.call = new VersionCall(replication, records, version, random, nanoClock);
-        this.first = new FirstVersion(replication, records, version, call);
+        this.versionListener = versionListener;
+        this.call = new VersionPoll(replication, records, version, random, nanoClock);
+        this.first = new InitialVersion(replication, records, version, call);
     }
 
     /**
@@ -101,28 +101,28 @@ public final class VersionKeeper implements MemberBelongings {
             return;
         }
         changed = false; // reset first, so that a concurrent change triggers the next tick
-        rest = look() ? REST_TICKS : 0;
+        rest = poll() ? REST_TICKS : 0;
     }
 
     /** Publishes this member's release and advances any version request. Returns true if nothing is left to do. */
-    private boolean look() {
+    private boolean poll() {
         ReplicationStatus status = replication.status();
         long self = status.memberId();
         if (status.leaderId() == 0 || replication.members().stream().noneMatch(member -> member.id() == self)) {
             call.tickWithoutLeader();
             return false; // no leader, or this member has not been added yet
         }
-        boolean told = tell(self);
-        if (version.isSaid()) {
-            given.accept(version.recorded());
-        } else if (founding.getAsBoolean() && (status.isLeader() || version.isFromTheBeginning())) {
-            first.look();
+        boolean told = publishRelease(self);
+        if (version.hasRecord()) {
+            versionListener.accept(version.recorded());
+        } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
+            first.poll();
         }
         if (!founding.getAsBoolean()) {
             version.begun();
         }
         call.tick();
-        return told && version.isSaid() && !founding.getAsBoolean() && call.isOver();
+        return told && version.hasRecord() && !founding.getAsBoolean() && call.isIdle();
     }
 
     /** Fails the pending version request, because records can no longer be changed. */
@@ -131,14 +131,14 @@ public final class VersionKeeper implements MemberBelongings {
     }
 
     /** Publishes this member's release if its report is outdated. Returns true if the report was already current. */
-    private boolean tell(long self) {
+    private boolean publishRelease(long self) {
         MemberRelease told = MemberRelease.of(records, self).orElse(null);
-        long asked = VersionCall.asked(records);
+        long asked = VersionPoll.currentNumber(records);
         boolean known = told != null && told.release().equals(Release.THIS) && (asked == 0 || told.answered() == asked);
-        if (!known && telling.compareAndSet(false, true)) {
+        if (!known && publishing.compareAndSet(false, true)) {
             Change change = new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, asked).encode());
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
-                    .whenComplete((done, failure) -> telling.set(false)); // the next tick retries after a failure
+                    .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }
         return known;
     }

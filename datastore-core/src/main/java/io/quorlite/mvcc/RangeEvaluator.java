@@ -42,7 +42,7 @@ public final class RangeEvaluator {
      */
     static RangeResult range(KeySpace keys, Op.Range op, long current, long newest, ResultMemory.Budget budget) {
         RangeSink<RangeResult> rows = RangeResult.sink();
-        return range(keys, op, current, newest, comesInOrder(op) ? new Charged<>(rows, budget) : rows, budget);
+        return range(keys, op, current, newest, isStreamable(op) ? new Charged<>(rows, budget) : rows, budget);
     }
 
     private record Charged<T>(RangeSink<T> sink, ResultMemory.Budget budget) implements RangeSink<T> {
@@ -71,11 +71,13 @@ public final class RangeEvaluator {
         if (op.countOnly()) {
             return sink.end(current, keys.count(op.keys(), at), false);
         }
-        return comesInOrder(op) ? stream(keys, op, current, at, sink) : arrange(keys, op, current, at, sink, budget);
+        return isStreamable(op)
+                ? stream(keys, op, current, at, sink)
+                : sortAndFilter(keys, op, current, at, sink, budget);
     }
 
     /** Returns whether rows can be streamed in scan order, without buffering. */
-    private static boolean comesInOrder(Op.Range op) {
+    private static boolean isStreamable(Op.Range op) {
         return op.isNaturalOrder();
     }
 
@@ -122,7 +124,7 @@ public final class RangeEvaluator {
                 MvccException.Kind.COMPACTED, "revision " + asked + " is below the compacted revision " + compacted);
     }
 
-    private static <T> T arrange(
+    private static <T> T sortAndFilter(
             KeySpace keys, Op.Range op, long current, long at, RangeSink<T> sink, ResultMemory.Budget budget) {
         // The limit can stop the scan only if it applies to the rows in scan order, without filters. Scanning one extra
         // row shows whether there are more.

@@ -14,7 +14,7 @@ final class EngineOptions {
      * The InstallSnapshot timeout, in election timeouts. The leader then resends the request, which tells a downloading
      * member that the snapshot is still needed. Nothing else ends the wait if the request or response is lost.
      */
-    private static final int OFFER_TIMEOUTS = 30;
+    private static final int INSTALL_SNAPSHOT_TIMEOUTS = 30;
 
     /**
      * The number of heartbeats per follower and election timeout. Heartbeats are most of an idle cluster's work.
@@ -44,7 +44,7 @@ final class EngineOptions {
         options.setRpcProcessorThreadPoolSize(3);
         options.setRpcConnectTimeoutMs(250); // awaited under the node's lock; our transport returns immediately anyway
         options.setRpcDefaultTimeout(5_000);
-        options.setRpcInstallSnapshotTimeout(OFFER_TIMEOUTS * electionMillis);
+        options.setRpcInstallSnapshotTimeout(INSTALL_SNAPSHOT_TIMEOUTS * electionMillis);
     }
 
     private static RaftOptions raft(int electionMillis) {

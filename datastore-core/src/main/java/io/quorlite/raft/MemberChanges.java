@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs membership changes on the leader, one member at a time, as {@link ChangeSteps} on a dedicated thread.
+ * Performs membership changes on the leader, one member at a time, as {@link MembershipChangeSteps} on a dedicated thread.
  * Rejects changes that could cost the cluster its quorum.
  *
  * <p>A multi-step change first records its intent in the log, so that the next leader can finish it; see
- * {@link Standing} and {@link #mend}.
+ * {@link MembershipState} and {@link #finishInterruptedChanges}.
  */
 final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
@@ -38,15 +38,15 @@ final class MemberChanges {
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     private static final long FIRST_ENTRY_MILLIS_MAX = 5_000;
-    private static final long MEND_MILLIS = 1_000;
+    private static final long FINISH_INTERVAL_MILLIS = 1_000;
     private static final long SEEN_MILLIS_MAX = 2_000;
 
     private final EngineNode engine;
     private final Node node;
     private final Leadership leadership;
     private final Membership membership;
-    private final Progress progress;
-    private final ChangeSteps steps;
+    private final FollowerProgress progress;
+    private final MembershipChangeSteps steps;
     private final ScheduledExecutorService worker;
     private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -54,23 +54,24 @@ final class MemberChanges {
             EngineNode engine,
             Leadership leadership,
             Membership membership,
-            Progress progress,
+            FollowerProgress progress,
             ScheduledExecutorService worker) {
         this.engine = engine;
         this.node = engine.node();
         this.leadership = leadership;
         this.membership = membership;
         this.progress = progress;
-        this.steps = new ChangeSteps(node, leadership);
+        this.steps = new MembershipChangeSteps(node, leadership);
         this.worker = worker;
     }
 
     void start() {
-        worker.scheduleWithFixedDelay(this::mend, MEND_MILLIS, MEND_MILLIS, TimeUnit.MILLISECONDS);
+        worker.scheduleWithFixedDelay(
+                this::finishInterruptedChanges, FINISH_INTERVAL_MILLIS, FINISH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether a change is in progress, so that a joint configuration may require two majorities. */
-    boolean underWay() {
+    boolean inProgress() {
         return busy.get() || steps.unanswered() || membership.joint();
     }
 
@@ -93,13 +94,13 @@ final class MemberChanges {
                 // SOFAJRaft's configuration is slightly ahead of the applied one. Wait, so that the caller sees the
                 // change afterwards.
                 steps.await(SEEN_MILLIS_MAX, () -> membership.current().equals(engine.newestMembers()));
-                over();
+                changeFinished();
                 result.complete(null);
             } catch (ReplicationException | RuntimeException e) {
-                over();
-                result.completeExceptionally(asRefusal(e));
+                changeFinished();
+                result.completeExceptionally(translate(e));
             } catch (InterruptedException e) {
-                over();
+                changeFinished();
                 result.completeExceptionally(new ReplicationException(Kind.STOPPED, "stopping"));
                 Thread.currentThread().interrupt();
             }
@@ -122,7 +123,7 @@ final class MemberChanges {
         }
     }
 
-    private void over() {
+    private void changeFinished() {
         membership.expect(0);
         busy.set(false);
     }
@@ -131,7 +132,7 @@ final class MemberChanges {
      * Converts the {@code IllegalStateException} that SOFAJRaft throws after losing leadership to
      * {@code LEADER_CHANGED}.
      */
-    private static Exception asRefusal(Exception e) {
+    private static Exception translate(Exception e) {
         return e instanceof IllegalStateException
                 ? new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(e.getMessage()))
                 : e;
@@ -157,10 +158,10 @@ final class MemberChanges {
      * Finishes changes that a leader change interrupted. Adds members back as learners if they were taken out for a
      * promotion or demotion, and marks members that were being removed as removed.
      */
-    private void mend() {
+    private void finishInterruptedChanges() {
         engine.endEndlessLease();
-        List<Long> joined = membership.strayed(Standing.JOINED);
-        List<Long> leaving = membership.strayed(Standing.LEAVING);
+        List<Long> joined = membership.outsideConfiguration(MembershipState.JOINED);
+        List<Long> leaving = membership.outsideConfiguration(MembershipState.LEAVING);
         boolean nothing = joined.isEmpty() && leaving.isEmpty();
         if (nothing || !leadership.view().ready() || membership.joint() || !busy.compareAndSet(false, true)) {
             return;
@@ -171,17 +172,17 @@ final class MemberChanges {
                         "adding member {} back as a learner after an interrupted promotion or demotion",
                         MemberIds.text(id));
                 membership.expect(id);
-                putBack(id, PeerIds.of(id));
+                addBackAsLearner(id, PeerIds.of(id));
             }
             for (long id : leaving) {
-                stand(id, Standing.REMOVED);
+                recordState(id, MembershipState.REMOVED);
             }
         } catch (ReplicationException | RuntimeException e) {
             LOG.info("cannot finish an interrupted membership change yet; will retry: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            over();
+            changeFinished();
         }
     }
 
@@ -208,13 +209,13 @@ final class MemberChanges {
     private void requireReachable(Member member) throws ReplicationException, InterruptedException {
         membership.registry().expected(member);
         membership.expect(member.id());
-        if (!steps.await(REACH_MILLIS_MAX, () -> membership.reaches(member.id()))) {
+        if (!steps.await(REACH_MILLIS_MAX, () -> membership.isConnected(member.id()))) {
             throw refused(member.name() + " cannot be reached at " + member.peerAddress());
         }
     }
 
     private void requireNew(Member member) throws ReplicationException {
-        if (membership.registry().standing(member.id()).compareTo(Standing.LEAVING) >= 0) {
+        if (membership.registry().state(member.id()).compareTo(MembershipState.LEAVING) >= 0) {
             throw refused("member " + MemberIds.text(member.id()) + " was removed, and its ID cannot be reused");
         }
         for (Member each : membership.members()) {
@@ -240,14 +241,14 @@ final class MemberChanges {
         if (node.listPeers().contains(peer)) {
             return;
         }
-        requireStaying(memberId);
+        requireNotLeaving(memberId);
         List<PeerId> voters = new ArrayList<>(node.listPeers());
         voters.add(peer);
         membership.expect(memberId);
         if (node.listLearners().contains(peer)) {
             awaitCaughtUp(memberId);
             requireMajority("after promoting " + name(memberId), voters);
-            stand(memberId, Standing.JOINED);
+            recordState(memberId, MembershipState.JOINED);
             steps.run(
                     "remove learner " + name(memberId) + " to add it as a voter",
                     done -> node.removeLearners(List.of(peer), done),
@@ -260,7 +261,8 @@ final class MemberChanges {
                     () -> node.listPeers().contains(peer));
         } catch (ReplicationException e) {
             if (e.kind() == Kind.MEMBERSHIP) {
-                putBack(memberId, peer); // it did not catch up; after other errors the next leader adds it back
+                addBackAsLearner(
+                        memberId, peer); // it did not catch up; after other errors the next leader adds it back
             }
             throw e;
         }
@@ -288,14 +290,14 @@ final class MemberChanges {
         if (node.listLearners().contains(peer)) {
             return;
         }
-        requireStaying(memberId);
+        requireNotLeaving(memberId);
         membership.expect(memberId);
         if (node.listPeers().contains(peer)) {
             requireRemovable(memberId, peer);
-            stand(memberId, Standing.JOINED);
+            recordState(memberId, MembershipState.JOINED);
             removeVoter(memberId, peer);
         }
-        putBack(memberId, peer);
+        addBackAsLearner(memberId, peer);
     }
 
     /**
@@ -303,7 +305,7 @@ final class MemberChanges {
      * newer address when it starts.
      */
     private void move(long memberId, PeerAddress address) throws ReplicationException, InterruptedException {
-        requireStaying(memberId);
+        requireNotLeaving(memberId);
         for (Member each : membership.members()) {
             if (each.id() != memberId && each.peerAddress().equals(address)) {
                 throw refused("member " + each.name() + " already has the address " + address);
@@ -314,7 +316,7 @@ final class MemberChanges {
         steps.append("change the address of " + known.name() + " to " + address, MemberRegistry.entryOf(moved));
     }
 
-    private void putBack(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
+    private void addBackAsLearner(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
         steps.run(
                 "add learner " + name(memberId),
                 done -> node.addLearners(List.of(peer), done),
@@ -325,10 +327,10 @@ final class MemberChanges {
         PeerId peer = PeerIds.of(memberId);
         if (node.listPeers().contains(peer)) {
             requireRemovable(memberId, peer);
-            stand(memberId, Standing.LEAVING);
+            recordState(memberId, MembershipState.LEAVING);
             removeVoter(memberId, peer);
         } else if (node.listLearners().contains(peer)) {
-            stand(memberId, Standing.LEAVING);
+            recordState(memberId, MembershipState.LEAVING);
             steps.run(
                     "remove learner " + name(memberId),
                     done -> node.removeLearners(List.of(peer), done),
@@ -336,7 +338,7 @@ final class MemberChanges {
         } else if (membership.registry().find(memberId) == null) {
             throw refused("the cluster has no member " + MemberIds.text(memberId));
         }
-        stand(memberId, Standing.REMOVED); // from now on its connections are rejected with the reason
+        recordState(memberId, MembershipState.REMOVED); // from now on its connections are rejected with the reason
     }
 
     private void requireRemovable(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
@@ -360,7 +362,7 @@ final class MemberChanges {
         long asked = System.nanoTime();
         Supplier<List<Long>> silent = () -> voters.stream()
                 .map(PeerIds::memberId)
-                .filter(id -> !progress.heardSince(id, asked))
+                .filter(id -> !progress.respondedSince(id, asked))
                 .toList();
         if (!steps.await(ANSWER_MILLIS_MAX, () -> silent.get().size() * 2 < voters.size())) {
             throw refused(what + ", too few of the " + voters.size()
@@ -376,17 +378,18 @@ final class MemberChanges {
                 () -> !node.listPeers().contains(peer));
     }
 
-    private void requireStaying(long memberId) throws ReplicationException {
+    private void requireNotLeaving(long memberId) throws ReplicationException {
         if (membership.registry().find(memberId) == null) {
             throw refused("the cluster has no member " + MemberIds.text(memberId));
         }
-        if (membership.registry().standing(memberId).compareTo(Standing.LEAVING) >= 0) {
+        if (membership.registry().state(memberId).compareTo(MembershipState.LEAVING) >= 0) {
             throw refused("member " + name(memberId) + " is being removed or has been removed");
         }
     }
 
-    private void stand(long memberId, Standing standing) throws ReplicationException, InterruptedException {
-        if (membership.registry().standing(memberId).compareTo(standing) < 0) {
+    private void recordState(long memberId, MembershipState standing)
+            throws ReplicationException, InterruptedException {
+        if (membership.registry().state(memberId).compareTo(standing) < 0) {
             steps.append(
                     "mark member " + name(memberId) + " as " + standing,
                     membership.registry().entryOf(memberId, standing));

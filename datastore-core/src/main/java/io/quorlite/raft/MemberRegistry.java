@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names, addresses and {@link Standing} of members; SOFAJRaft's configuration holds only their IDs. The
+ * The names, addresses and {@link MembershipState} of members; SOFAJRaft's configuration holds only their IDs. The
  * registry is stored in a file, replicated through log entries private to this package, and sent with each
  * snapshot. Thread-safe.
  *
@@ -41,19 +41,19 @@ final class MemberRegistry {
     private static final int VERSION_WITHOUT_STANDING = 1;
     private static final int CRC_BYTES = 4;
     private static final int LIST_MAX = 10_000;
-    private static final int FORMER_TOLD_MAX = 1_000;
-    private static final PeerAddress NOWHERE = new PeerAddress("unknown", 0);
+    private static final int REMOVED_ANNOUNCED_MAX = 1_000;
+    private static final PeerAddress UNKNOWN_ADDRESS = new PeerAddress("unknown", 0);
 
     /** The registry's entry for one member ID. */
-    private record Known(Member member, Standing standing) {}
+    private record Known(Member member, MembershipState standing) {}
 
     private final Path file;
     private final AddressBook book;
     private final TreeMap<Long, Known> known = new TreeMap<>();
     /** Members as replicated through the log or a snapshot, excluding what comes only from the local configuration. */
-    private final TreeMap<Long, Member> spread = new TreeMap<>();
+    private final TreeMap<Long, Member> replicated = new TreeMap<>();
     /** IDs that peers reported as removed when connecting. The log entry may arrive much later. */
-    private final Set<Long> gone = new HashSet<>();
+    private final Set<Long> reportedRemoved = new HashSet<>();
 
     private boolean closed;
 
@@ -70,7 +70,7 @@ final class MemberRegistry {
             throws IOException {
         MemberRegistry registry = new MemberRegistry(file, book);
         registry.put(configured.stream()
-                .map(member -> new Known(plain(member), Standing.KNOWN))
+                .map(member -> new Known(withoutRole(member), MembershipState.KNOWN))
                 .toList());
         if (Files.exists(file)) {
             byte[] bytes = Files.readAllBytes(file);
@@ -81,7 +81,7 @@ final class MemberRegistry {
             }
             registry.put(decode(Arrays.copyOf(bytes, length)));
         }
-        registry.put(List.of(new Known(plain(self), Standing.KNOWN)));
+        registry.put(List.of(new Known(withoutRole(self), MembershipState.KNOWN)));
         return registry;
     }
 
@@ -93,7 +93,7 @@ final class MemberRegistry {
     /** Creates a log entry with all known members plus {@code newcomer}, which learns about the others from it. */
     synchronized byte[] entryWith(Member newcomer) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
-        all.put(newcomer.id(), new Known(plain(newcomer), standing(newcomer.id())));
+        all.put(newcomer.id(), new Known(withoutRole(newcomer), state(newcomer.id())));
         return entry(all.values());
     }
 
@@ -101,25 +101,25 @@ final class MemberRegistry {
      * Creates a log entry with only {@code member}'s own data, so that it cannot overwrite newer data of other members.
      */
     static byte[] entryOf(Member member) {
-        return entry(List.of(new Known(plain(member), Standing.KNOWN)));
+        return entry(List.of(new Known(withoutRole(member), MembershipState.KNOWN)));
     }
 
     /**
      * Creates a log entry that changes a member's state. It omits the address, because the member may have announced a
      * newer one.
      */
-    synchronized byte[] entryOf(long id, Standing standing) {
+    synchronized byte[] entryOf(long id, MembershipState standing) {
         Member found = member(id, false);
-        return entry(List.of(new Known(new Member(id, found.name(), NOWHERE, false), standing)));
+        return entry(List.of(new Known(new Member(id, found.name(), UNKNOWN_ADDRESS, false), standing)));
     }
 
     /** Creates a log entry that marks all members except {@code self} as removed, for forcing a single-node cluster. */
     synchronized byte[] entryOfSurvivor(Member self) {
         List<Known> all = new ArrayList<>();
-        all.add(new Known(plain(self), Standing.KNOWN));
+        all.add(new Known(withoutRole(self), MembershipState.KNOWN));
         for (Known each : known.values()) {
             if (each.member().id() != self.id()) {
-                all.add(new Known(each.member(), Standing.REMOVED));
+                all.add(new Known(each.member(), MembershipState.REMOVED));
             }
         }
         return entry(all);
@@ -129,12 +129,13 @@ final class MemberRegistry {
      * Encodes the message that {@code member} sends on a new connection: its address and the removed members. A peer
      * that replays the log sees removed members in old configurations, and this message keeps it from dialing them.
      */
-    synchronized byte[] introduction(Member member) {
+    synchronized byte[] announcement(Member member) {
         List<Known> told = new ArrayList<>();
-        told.add(new Known(plain(member), Standing.KNOWN));
+        told.add(new Known(withoutRole(member), MembershipState.KNOWN));
         former().stream()
-                .limit(FORMER_TOLD_MAX)
-                .map(each -> new Known(new Member(each.id(), each.name(), NOWHERE, false), Standing.REMOVED))
+                .limit(REMOVED_ANNOUNCED_MAX)
+                .map(each ->
+                        new Known(new Member(each.id(), each.name(), UNKNOWN_ADDRESS, false), MembershipState.REMOVED))
                 .forEach(told::add);
         return encode(told);
     }
@@ -144,11 +145,11 @@ final class MemberRegistry {
      * address to tell a leader that cannot reach it. The address and the reported removals affect only connections; the
      * registry itself changes through the log.
      */
-    synchronized void introduced(long id, byte[] introduction) throws IOException {
+    synchronized void announced(long id, byte[] introduction) throws IOException {
         for (Known each : decode(introduction)) {
             long spokenOf = each.member().id();
-            if (each.standing() == Standing.REMOVED) {
-                gone.add(spokenOf);
+            if (each.standing() == MembershipState.REMOVED) {
+                reportedRemoved.add(spokenOf);
                 book.remove(spokenOf);
             } else if (spokenOf == id && known.containsKey(id) && !isGone(id)) {
                 book.put(id, each.member().peerAddress());
@@ -160,7 +161,7 @@ final class MemberRegistry {
      * Returns whether the member was removed, according to the log or to a peer, so that no connection to it is needed.
      */
     synchronized boolean isGone(long id) {
-        return removed(id) || gone.contains(id);
+        return removed(id) || reportedRemoved.contains(id);
     }
 
     /** Adds the address of a joining member to the address book before the log mentions that member. */
@@ -169,8 +170,8 @@ final class MemberRegistry {
     }
 
     /** Returns whether {@code member}'s current name and addresses have been replicated to all members. */
-    synchronized boolean hasSpread(Member member) {
-        return plain(member).equals(spread.get(member.id()));
+    synchronized boolean isReplicated(Member member) {
+        return withoutRole(member).equals(replicated.get(member.id()));
     }
 
     private static byte[] entry(Collection<Known> members) {
@@ -181,15 +182,15 @@ final class MemberRegistry {
     }
 
     void applyEntry(byte[] entry) throws IOException {
-        learn(Arrays.copyOfRange(entry, ENTRY_MAGIC.length, entry.length));
+        merge(Arrays.copyOfRange(entry, ENTRY_MAGIC.length, entry.length));
     }
 
     /** Merges an encoded member list into the registry and stores the result durably. */
-    synchronized void learn(byte[] list) throws IOException {
+    synchronized void merge(byte[] list) throws IOException {
         List<Known> learnt = decode(list);
         for (Known each : learnt) {
-            if (!each.member().peerAddress().equals(NOWHERE)) {
-                spread.put(each.member().id(), each.member());
+            if (!each.member().peerAddress().equals(UNKNOWN_ADDRESS)) {
+                replicated.put(each.member().id(), each.member());
             }
         }
         if (put(learnt)) {
@@ -223,7 +224,7 @@ final class MemberRegistry {
     synchronized Member member(long id, boolean learner) {
         Member found = find(id);
         return found == null
-                ? new Member(id, Long.toHexString(id), NOWHERE, learner)
+                ? new Member(id, Long.toHexString(id), UNKNOWN_ADDRESS, learner)
                 : new Member(id, found.name(), found.peerAddress(), learner, found.clientUrls());
     }
 
@@ -233,17 +234,17 @@ final class MemberRegistry {
     }
 
     /** Returns the state of a member ID. An unknown ID also gets the initial state {@code KNOWN}. */
-    synchronized Standing standing(long id) {
+    synchronized MembershipState state(long id) {
         Known found = known.get(id);
-        return found == null ? Standing.KNOWN : found.standing();
+        return found == null ? MembershipState.KNOWN : found.standing();
     }
 
     boolean removed(long id) {
-        return standing(id) == Standing.REMOVED;
+        return state(id) == MembershipState.REMOVED;
     }
 
     /** Returns the IDs of the members in the given state. */
-    synchronized List<Long> with(Standing standing) {
+    synchronized List<Long> with(MembershipState standing) {
         return known.values().stream()
                 .filter(each -> each.standing() == standing)
                 .map(each -> each.member().id())
@@ -253,7 +254,7 @@ final class MemberRegistry {
     /** Returns the removed members, with their last names and addresses. */
     synchronized List<Member> former() {
         return known.values().stream()
-                .filter(each -> each.standing() == Standing.REMOVED)
+                .filter(each -> each.standing() == MembershipState.REMOVED)
                 .map(Known::member)
                 .toList();
     }
@@ -268,7 +269,7 @@ final class MemberRegistry {
             known.put(id, now);
             if (isGone(id)) {
                 book.remove(id);
-            } else if (!now.member().peerAddress().equals(NOWHERE)) {
+            } else if (!now.member().peerAddress().equals(UNKNOWN_ADDRESS)) {
                 book.put(id, now.member().peerAddress());
             }
         }
@@ -276,7 +277,7 @@ final class MemberRegistry {
     }
 
     private static Known merged(Known before, Known learnt) {
-        Member now = learnt.member().peerAddress().equals(NOWHERE) ? before.member() : learnt.member();
+        Member now = learnt.member().peerAddress().equals(UNKNOWN_ADDRESS) ? before.member() : learnt.member();
         if (now.clientUrls().isEmpty()) { // an update without client URLs keeps the known ones
             now = new Member(
                     now.id(),
@@ -288,7 +289,7 @@ final class MemberRegistry {
         return new Known(now, before.standing().max(learnt.standing()));
     }
 
-    private static Member plain(Member member) {
+    private static Member withoutRole(Member member) {
         return new Member(member.id(), member.name(), member.peerAddress(), false, member.clientUrls());
     }
 
@@ -327,7 +328,8 @@ final class MemberRegistry {
             for (int i = 0; i < count; i++) {
                 Member member = new Member(
                         in.readLong(), in.readUTF(), new PeerAddress(in.readUTF(), in.readInt()), false, readUrls(in));
-                members.add(new Known(member, version == VERSION ? Standing.of(in.readByte()) : Standing.KNOWN));
+                members.add(new Known(
+                        member, version == VERSION ? MembershipState.of(in.readByte()) : MembershipState.KNOWN));
             }
             return members;
         } catch (IllegalArgumentException e) {

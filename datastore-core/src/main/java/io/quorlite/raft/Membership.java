@@ -30,7 +30,7 @@ final class Membership {
     private volatile Configuration current;
     private volatile List<Member> members;
     private volatile long expected; // a non-member to stay connected to; 0 for none
-    private volatile Set<Long> newcomers = Set.of(); // joining members to stay connected to
+    private volatile Set<Long> joiningMembers = Set.of(); // joining members to stay connected to
     private final boolean configured;
 
     Membership(
@@ -91,21 +91,21 @@ final class Membership {
     Set<Long> reach(Collection<Member> wanted) {
         wanted.forEach(registry::expected);
         Set<Long> ids = wanted.stream().map(Member::id).collect(Collectors.toUnmodifiableSet());
-        if (!ids.equals(newcomers)) {
-            newcomers = ids;
+        if (!ids.equals(joiningMembers)) {
+            joiningMembers = ids;
             connect();
         }
-        return ids.stream().filter(this::reaches).collect(Collectors.toUnmodifiableSet());
+        return ids.stream().filter(this::isConnected).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Handles a peer's address announcement ({@link MemberRegistry#introduced}) and updates the connections. */
-    void introduced(long id, byte[] introduction) throws IOException {
-        registry.introduced(id, introduction);
+    /** Handles a peer's address announcement ({@link MemberRegistry#announced}) and updates the connections. */
+    void announced(long id, byte[] introduction) throws IOException {
+        registry.announced(id, introduction);
         connect();
     }
 
     /** Returns whether this member has an outbound connection to the given member. */
-    boolean reaches(long memberId) {
+    boolean isConnected(long memberId) {
         return transport != null && transport.isConnected(memberId);
     }
 
@@ -113,18 +113,18 @@ final class Membership {
      * Returns whether this member and the connected voters form a quorum. Uses the newest configuration in the log,
      * applied or not, as SOFAJRaft does for elections.
      */
-    boolean reachesMajority() {
+    boolean hasConnectedQuorum() {
         LoggedConfiguration newest = log.configurationAt(Long.MAX_VALUE);
         return newest == null
-                ? reachesMajority(current)
-                : reachesMajority(newest.members()) && (!newest.joint() || reachesMajority(newest.oldMembers()));
+                ? hasConnectedQuorum(current)
+                : hasConnectedQuorum(newest.members()) && (!newest.joint() || hasConnectedQuorum(newest.oldMembers()));
     }
 
-    private boolean reachesMajority(Configuration configuration) {
+    private boolean hasConnectedQuorum(Configuration configuration) {
         List<PeerId> voters = configuration.listPeers();
         long reached = voters.stream()
                 .mapToLong(PeerIds::memberId)
-                .filter(id -> id == selfId || reaches(id))
+                .filter(id -> id == selfId || isConnected(id))
                 .count();
         return reached > voters.size() / 2;
     }
@@ -133,11 +133,11 @@ final class Membership {
      * Returns the members in the given state that are not in the configuration. They were taken out for a promotion,
      * demotion or removal that has not finished.
      */
-    List<Long> strayed(Standing standing) {
-        return strayed(standing, current);
+    List<Long> outsideConfiguration(MembershipState standing) {
+        return outsideConfiguration(standing, current);
     }
 
-    private List<Long> strayed(Standing standing, Configuration now) {
+    private List<Long> outsideConfiguration(MembershipState standing, Configuration now) {
         return registry.with(standing).stream()
                 .filter(id ->
                         !now.contains(PeerIds.of(id)) && !now.getLearners().contains(PeerIds.of(id)))
@@ -173,7 +173,7 @@ final class Membership {
     void applied(long index) {
         LoggedConfiguration now = log.configurationAt(index);
         if (now != null && now.members() != current) {
-            take(now.members());
+            setConfiguration(now.members());
         }
     }
 
@@ -183,14 +183,14 @@ final class Membership {
      */
     void refresh(long index) {
         LoggedConfiguration now = log.configurationAt(index);
-        take(now == null ? current : now.members());
+        setConfiguration(now == null ? current : now.members());
     }
 
     void applyEntry(byte[] entry) throws IOException {
-        List<Long> removedBefore = registry.with(Standing.REMOVED);
+        List<Long> removedBefore = registry.with(MembershipState.REMOVED);
         registry.applyEntry(entry);
-        take(current);
-        for (long removed : registry.with(Standing.REMOVED)) {
+        setConfiguration(current);
+        for (long removed : registry.with(MembershipState.REMOVED)) {
             if (transport != null && !removedBefore.contains(removed)) {
                 // it learns why when it reconnects
                 transport.disconnectInbound(removed, "the member was removed from the cluster");
@@ -198,7 +198,7 @@ final class Membership {
         }
     }
 
-    private void take(Configuration configuration) {
+    private void setConfiguration(Configuration configuration) {
         List<Member> before = members;
         current = configuration;
         members = membersOf(configuration);
@@ -220,7 +220,7 @@ final class Membership {
             if (expected != 0) {
                 kept.add(expected);
             }
-            kept.addAll(newcomers);
+            kept.addAll(joiningMembers);
             kept.removeIf(registry::isGone); // a log replay passes through configurations with removed members
             transport.keepConnected(kept);
         }
@@ -238,7 +238,7 @@ final class Membership {
         for (PeerId peer : configuration.listLearners()) {
             all.add(registry.member(PeerIds.memberId(peer), true));
         }
-        for (long id : strayed(Standing.JOINED, configuration)) {
+        for (long id : outsideConfiguration(MembershipState.JOINED, configuration)) {
             all.add(registry.member(id, true));
         }
         return List.copyOf(all);

@@ -109,7 +109,7 @@ final class ObservedLogStorage implements LogStorage {
 
     @Override
     public boolean init(LogStorageOptions options) {
-        if (!log.init(noting(options))) {
+        if (!log.init(recordingConfigurations(options))) {
             return false;
         }
         lastIndex = log.getLastLogIndex();
@@ -126,7 +126,7 @@ final class ObservedLogStorage implements LogStorage {
     }
 
     /** Wraps the options to record the indexes of the configuration entries that the log recovers. */
-    private LogStorageOptions noting(LogStorageOptions options) {
+    private LogStorageOptions recordingConfigurations(LogStorageOptions options) {
         ConfigurationManager engines = options.getConfigurationManager();
         LogStorageOptions own = new LogStorageOptions();
         own.setGroupId(options.getGroupId());

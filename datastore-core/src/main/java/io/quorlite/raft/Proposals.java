@@ -1,8 +1,8 @@
 package io.quorlite.raft;
 
-import io.quorlite.raft.Answer.Outcome;
+import io.quorlite.raft.PeerResponse.Outcome;
 import io.quorlite.raft.engine.EngineNode;
-import io.quorlite.raft.engine.ProposalRefusal;
+import io.quorlite.raft.engine.ProposalRejection;
 import io.quorlite.raft.transport.PeerKinds;
 import io.quorlite.raft.transport.PeerReply;
 import io.quorlite.raft.transport.PeerTransport;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposals {
     /** Receives the outcome of one proposal. Called on any thread; must not block. */
-    private interface Ending {
+    private interface Completion {
         void applied();
 
         void refused(ReplicationException reason);
@@ -79,12 +79,12 @@ final class Proposals {
         long term = ByteBuffer.wrap(request).getLong();
         Leadership.View view = leadership.view();
         if (!view.leading() || view.term() != term) {
-            reply.send(Answer.failed(Outcome.REFUSED, notLeader("of term " + term)));
+            reply.send(PeerResponse.failed(Outcome.REFUSED, notLeader("of term " + term)));
             return;
         }
         byte[] entry = Arrays.copyOfRange(request, Long.BYTES, request.length);
         if (entry.length > entryBytesMax) {
-            reply.send(Answer.failed(
+            reply.send(PeerResponse.failed(
                     Outcome.REFUSED,
                     new ReplicationException(
                             Kind.TOO_LARGE,
@@ -92,15 +92,15 @@ final class Proposals {
                                     + entryBytesMax)));
             return;
         }
-        append(entry, term, new RemoteEnding(reply));
+        append(entry, term, new RemoteCompletion(reply));
     }
 
     private void proposeHere(byte[] entry, ProposalListener listener, long term) {
         listener.sent(term); // first, because the entry may be applied before append() returns
-        append(entry, term, new LocalEnding(listener));
+        append(entry, term, new LocalCompletion(listener));
     }
 
-    private void append(byte[] entry, long term, Ending ending) {
+    private void append(byte[] entry, long term, Completion ending) {
         if (!acquire(entry.length)) {
             ending.refused(overloaded());
             return;
@@ -121,14 +121,14 @@ final class Proposals {
         to.call(leader.leaderId(), PeerKinds.PROPOSE, request, forwardTimeout).whenComplete((reply, error) -> {
             release(entry.length);
             if (error == null) {
-                tell(listener, Answer.decode(reply));
+                report(listener, PeerResponse.decode(reply));
             } else {
-                tellLost(listener, error);
+                reportLost(listener, error);
             }
         });
     }
 
-    private static void tell(ProposalListener listener, Answer answer) {
+    private static void report(ProposalListener listener, PeerResponse answer) {
         switch (answer.outcome()) {
             case DONE -> {} // the proposer sees success when it applies the entry
             case REFUSED -> listener.refused(answer.reason());
@@ -136,8 +136,8 @@ final class Proposals {
         }
     }
 
-    private static void tellLost(ProposalListener listener, Throwable error) {
-        ReplicationException reason = Answer.reason(error);
+    private static void reportLost(ProposalListener listener, Throwable error) {
+        ReplicationException reason = PeerResponse.reason(error);
         Throwable cause = error.getCause() == null ? error : error.getCause();
         if (cause instanceof PeerUnavailableException lost && lost.kind() == PeerUnavailableException.Kind.UNSENT) {
             listener.refused(reason);
@@ -170,10 +170,10 @@ final class Proposals {
         return new ReplicationException(Kind.NOT_LEADER, "not the leader " + detail);
     }
 
-    private static final class LocalEnding implements Ending {
+    private static final class LocalCompletion implements Completion {
         private final ProposalListener listener;
 
-        LocalEnding(ProposalListener listener) {
+        LocalCompletion(ProposalListener listener) {
             this.listener = listener;
         }
 
@@ -191,35 +191,35 @@ final class Proposals {
         }
     }
 
-    private static final class RemoteEnding implements Ending {
+    private static final class RemoteCompletion implements Completion {
         private final PeerReply reply;
 
-        RemoteEnding(PeerReply reply) {
+        RemoteCompletion(PeerReply reply) {
             this.reply = reply;
         }
 
         @Override
         public void applied() {
-            reply.send(Answer.done(new byte[0]));
+            reply.send(PeerResponse.done(new byte[0]));
         }
 
         @Override
         public void refused(ReplicationException reason) {
-            reply.send(Answer.failed(Outcome.REFUSED, reason));
+            reply.send(PeerResponse.failed(Outcome.REFUSED, reason));
         }
 
         @Override
         public void unknown(ReplicationException reason) {
-            reply.send(Answer.failed(Outcome.UNKNOWN, reason));
+            reply.send(PeerResponse.failed(Outcome.UNKNOWN, reason));
         }
     }
 
     /** The callback that SOFAJRaft runs once per proposal, after the entry was applied locally or has failed. */
     private final class AppendClosure implements Closure {
-        private final Ending ending;
+        private final Completion ending;
         private final int length;
 
-        AppendClosure(Ending ending, int length) {
+        AppendClosure(Completion ending, int length) {
             this.ending = ending;
             this.length = length;
         }
@@ -231,7 +231,7 @@ final class Proposals {
                 ending.applied();
                 return;
             }
-            ReplicationException refusal = ProposalRefusal.of(status);
+            ReplicationException refusal = ProposalRejection.of(status);
             if (refusal != null) {
                 ending.refused(refusal);
             } else {

@@ -3,12 +3,12 @@ package io.quorlite.raft;
 import io.quorlite.counts.Durations;
 import io.quorlite.counts.PeerCounts;
 import io.quorlite.raft.engine.CommitNotifier;
-import io.quorlite.raft.engine.ElectionPatience;
+import io.quorlite.raft.engine.ElectionBackoff;
 import io.quorlite.raft.engine.EngineNode;
 import io.quorlite.raft.engine.NettyRpcServer;
 import io.quorlite.raft.engine.PeerIds;
 import io.quorlite.raft.engine.QuorliteNodeOptions;
-import io.quorlite.raft.engine.Suffrage;
+import io.quorlite.raft.engine.VotingPolicy;
 import io.quorlite.raft.log.VoteStore;
 import io.quorlite.raft.transport.MemberIds;
 import io.quorlite.raft.transport.PeerKinds;
@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 /** One running SOFAJRaft node, wired together with its stores, transport and supporting components. Thread-safe. */
 final class RaftMember {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
-    private static final long HAND_OVER_MILLIS_MAX = 1_000;
-    private static final long HAND_OVER_PAUSE_MILLIS = 20;
+    private static final long TRANSFER_MILLIS_MAX = 1_000;
+    private static final long TRANSFER_PAUSE_MILLIS = 20;
     private static final int RPC_THREADS = 4;
     private static final AtomicLong ALONE = new AtomicLong();
 
@@ -62,23 +62,23 @@ final class RaftMember {
     private final Node node;
     private final @Nullable PeerTransport transport;
     private @Nullable NettyRpcServer server;
-    private final ElectionPatience patience;
+    private final ElectionBackoff backoff;
     private final QuorliteNodeOptions options;
     private final Leadership leadership;
     private final Membership membership;
-    private final LostTail tail;
+    private final LostLogTailPolicy tail;
     private final Proposals proposals;
     private final ReadBarriers barriers;
     private final Snapshots snapshots;
-    private final Progress progress;
+    private final FollowerProgress progress;
     private final MemberChanges changes;
-    private final Transfers transfers;
-    private final CopySource copies;
-    private final @Nullable CopyReceiver receiver;
+    private final LeadershipTransfers transfers;
+    private final SnapshotSender snapshotSender;
+    private final @Nullable SnapshotReceiver receiver;
     private final ScheduledThreadPoolExecutor timer;
     private final ScheduledThreadPoolExecutor snapshotWorker;
-    private final ScheduledThreadPoolExecutor copyOwner;
-    private final ScheduledThreadPoolExecutor copyMaker;
+    private final ScheduledThreadPoolExecutor snapshotSenderThread;
+    private final ScheduledThreadPoolExecutor snapshotCreatorThread;
     private final ScheduledThreadPoolExecutor memberWorker;
 
     RaftMember(
@@ -102,29 +102,32 @@ final class RaftMember {
         this.self = PeerIds.of(selfId);
         this.timer = thread("raft-timer");
         this.snapshotWorker = thread("raft-snapshot");
-        this.copyOwner = thread("raft-copies");
-        this.copyMaker = thread("raft-copy-maker");
+        this.snapshotSenderThread = thread("raft-copies");
+        this.snapshotCreatorThread = thread("raft-copy-maker");
         this.memberWorker = thread("raft-members");
         this.engine = new EngineNode(groupId(config), self);
         this.node = engine.node();
         this.leadership = new Leadership(this::leadershipChanged);
         this.membership = new Membership(selfId, registry, log, replica, transport, initial);
-        this.tail = new LostTail(config.self().name(), log, replica, log.getLastLogIndex());
-        this.patience = new ElectionPatience(membership::reachesMajority, tail::mayStand);
+        this.tail = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
+        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, tail::mayStand);
         CommitNotifier notifier = new CommitNotifier(selfId);
-        this.options = new QuorliteNodeOptions(transport, patience, notifier);
-        this.progress = new Progress(selfId, node, leadership, transport, options.answers(), config.electionTimeout());
+        this.options = new QuorliteNodeOptions(transport, backoff, notifier);
+        this.progress = new FollowerProgress(
+                selfId, node, leadership, transport, options.responses(), config.electionTimeout());
         this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
         this.proposals = new Proposals(node, leadership, transport, config);
         this.barriers = new ReadBarriers(
                 engine,
                 leadership,
                 transport,
-                changes::underWay,
+                changes::inProgress,
                 timer,
                 config.electionTimeout().multipliedBy(2));
-        this.transfers = new Transfers(node, leadership, membership, progress, selfId, timer, config.electionTimeout());
-        this.copies = new CopySource(replica, registry, config.staging(), copyOwner, copyMaker, failures);
+        this.transfers = new LeadershipTransfers(
+                node, leadership, membership, progress, selfId, timer, config.electionTimeout());
+        this.snapshotSender = new SnapshotSender(
+                replica, registry, config.staging(), snapshotSenderThread, snapshotCreatorThread, failures);
         this.receiver = receiver(registry);
         SnapshotStore store = new SnapshotStore(
                 config.directory().resolve("snapshot"),
@@ -140,9 +143,9 @@ final class RaftMember {
                 store,
                 failures,
                 snapshotWorker,
-                new LogHold(
+                new LogRetention(
                         (index, away) -> progress.anyBehind(membership.members(), index, away),
-                        () -> StagedCopy.freeBytes(config.directory()),
+                        () -> SnapshotStagingFile.freeBytes(config.directory()),
                         System::nanoTime),
                 config);
         options.setNewestTerm(votes::getTerm);
@@ -161,12 +164,12 @@ final class RaftMember {
         return config.networked() ? id : id + "-" + ALONE.incrementAndGet();
     }
 
-    private @Nullable CopyReceiver receiver(MemberRegistry registry) {
+    private @Nullable SnapshotReceiver receiver(MemberRegistry registry) {
         return transport == null
                 ? null
-                : new CopyReceiver(
+                : new SnapshotReceiver(
                         replica,
-                        new CopyDownload.Context(transport, registry, new StagedCopy(config.staging())),
+                        new SnapshotDownload.Context(transport, registry, new SnapshotStagingFile(config.staging())),
                         failures);
     }
 
@@ -184,7 +187,7 @@ final class RaftMember {
     /**
      * Starts the transport and SOFAJRaft.
      *
-     * @param timers wraps the election, vote and step-down timers; see {@link RaftPorts}
+     * @param timers wraps the election, vote and step-down timers; see {@link RaftEnvironment}
      */
     void start(UnaryOperator<Timer> timers) throws IOException {
         boolean started = false;
@@ -213,16 +216,16 @@ final class RaftMember {
     private void listen(PeerTransport peers) throws IOException {
         peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
         peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.answer(question, reply));
-        peers.handle(PeerKinds.ASK_LEADER, (from, question, reply) -> answer(question, reply));
-        peers.handle(PeerKinds.WHEREABOUTS, this::introduced, timer);
-        peers.addListener(introducing(peers));
-        peers.addListener(new LeaderWatch(
-                config.self().id(), leadership, membership, peers, patience, timer, config.electionTimeout()));
-        copies.serve(peers);
-        CopyReceiver copied =
+        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> answer(question, reply));
+        peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);
+        peers.addListener(announcingListener(peers));
+        peers.addListener(new LeaderFailureDetector(
+                config.self().id(), leadership, membership, peers, backoff, timer, config.electionTimeout()));
+        snapshotSender.serve(peers);
+        SnapshotReceiver copied =
                 Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
-        copied.deleteLeftovers(copyOwner);
-        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, suffrage(), copied);
+        copied.deleteLeftovers(snapshotSenderThread);
+        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), copied);
         rpc.takeEntriesWhile(replica::hasRoom);
         server = rpc;
         peers.start();
@@ -233,8 +236,8 @@ final class RaftMember {
      * Creates this member's voting policy. Among other things it denies votes until a configuration is known, because
      * SOFAJRaft would then vote for any candidate.
      */
-    private Suffrage suffrage() {
-        return new Suffrage() {
+    private VotingPolicy votingPolicy() {
+        return new VotingPolicy() {
             @Override
             public boolean mayVoteFor(long lastTerm, long lastIndex) {
                 return membership.known() && tail.mayVoteFor(lastTerm, lastIndex);
@@ -251,7 +254,7 @@ final class RaftMember {
             }
 
             @Override
-            public boolean backsUnknown(long candidateId, long lastTerm, long lastIndex) {
+            public boolean grantsPreVoteToUnknown(long candidateId, long lastTerm, long lastIndex) {
                 return leadership.view().leaderId() == 0
                         && !membership.isNewestVoter(candidateId)
                         && log.endsBefore(lastTerm, lastIndex);
@@ -278,27 +281,29 @@ final class RaftMember {
                 "member " + config.self().name() + " was removed from its cluster: " + how));
     }
 
-    private PeerListener introducing(PeerTransport peers) {
+    private PeerListener announcingListener(PeerTransport peers) {
         return new PeerListener() {
             @Override
             public void connected(long memberId) {
                 peers.send(
-                        memberId, PeerKinds.WHEREABOUTS, membership.registry().introduction(config.self()));
+                        memberId,
+                        PeerKinds.ANNOUNCE_ADDRESS,
+                        membership.registry().announcement(config.self()));
             }
         };
     }
 
-    private void introduced(long from, byte[] introduction, PeerReply reply) {
+    private void announced(long from, byte[] introduction, PeerReply reply) {
         try {
-            membership.introduced(from, introduction);
+            membership.announced(from, introduction);
         } catch (IOException e) {
             LOG.debug("cannot decode the address announcement from member {}", MemberIds.text(from), e);
         }
     }
 
     private void leadershipChanged(Leadership.View view) {
-        patience.leading(view.leading());
-        patience.leader(view.leaderId() != 0);
+        backoff.leading(view.leading());
+        backoff.leader(view.leaderId() != 0);
         barriers.leadershipChanged();
         transfers.leadershipChanged(view);
     }
@@ -313,14 +318,14 @@ final class RaftMember {
         }
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         transport
-                .call(view.leaderId(), PeerKinds.ASK_LEADER, question, config.forwardTimeout())
+                .call(view.leaderId(), PeerKinds.LEADER_REQUEST, question, config.forwardTimeout())
                 .whenComplete((bytes, error) -> {
                     if (error != null) {
-                        result.completeExceptionally(Answer.reason(error));
+                        result.completeExceptionally(PeerResponse.reason(error));
                         return;
                     }
-                    Answer answer = Answer.decode(bytes);
-                    if (answer.outcome() == Answer.Outcome.DONE) {
+                    PeerResponse answer = PeerResponse.decode(bytes);
+                    if (answer.outcome() == PeerResponse.Outcome.DONE) {
                         result.complete(answer.value());
                     } else {
                         result.completeExceptionally(answer.reason());
@@ -342,22 +347,23 @@ final class RaftMember {
 
     private void answer(byte[] question, PeerReply reply) {
         if (!leadership.view().leading()) {
-            reply.send(Answer.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader")));
+            reply.send(PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader")));
             return;
         }
         replica.answer(question)
-                .whenComplete((answer, error) -> reply.send(error == null ? whole(answer) : Answer.failed(error)));
+                .whenComplete((answer, error) ->
+                        reply.send(error == null ? encodeIfFits(answer) : PeerResponse.failed(error)));
     }
 
     /**
      * Encodes a response, or a {@code TOO_LARGE} error if it does not fit in a frame. With a generic error the caller
      * would retry.
      */
-    private byte[] whole(byte[] answer) {
-        byte[] done = Answer.done(answer);
+    private byte[] encodeIfFits(byte[] answer) {
+        byte[] done = PeerResponse.done(answer);
         return transport == null || done.length <= transport.config().payloadBytesMax()
                 ? done
-                : Answer.failed(new ReplicationException(
+                : PeerResponse.failed(new ReplicationException(
                         Kind.TOO_LARGE,
                         "the response of " + answer.length
                                 + " bytes exceeds the size limit for messages between members"));
@@ -447,12 +453,12 @@ final class RaftMember {
         return changes;
     }
 
-    Transfers transfers() {
+    LeadershipTransfers transfers() {
         return transfers;
     }
 
     void close() {
-        handOver();
+        transferLeadershipBeforeStop();
         engine.stop();
         stopThreads();
         LOG.info("{} stopped", config.self().name());
@@ -463,8 +469,8 @@ final class RaftMember {
      * membership change may be in progress or the target may stop responding, and gives up after a second, when an
      * election is no slower.
      */
-    private void handOver() {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
+    private void transferLeadershipBeforeStop() {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
         String obstacle = "";
         try {
             while (node.isLeader() && membership.current().size() > 1) {
@@ -482,7 +488,7 @@ final class RaftMember {
                 } catch (ExecutionException | TimeoutException e) {
                     obstacle = String.valueOf(e.getMessage());
                 }
-                TimeUnit.MILLISECONDS.sleep(HAND_OVER_PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(TRANSFER_PAUSE_MILLIS);
             }
         } catch (IllegalStateException e) {
             LOG.debug("{} stopped during the leadership transfer", config.self().name(), e);
@@ -502,7 +508,8 @@ final class RaftMember {
             transport.close();
         }
         membership.registry().close();
-        for (ScheduledThreadPoolExecutor each : List.of(timer, snapshotWorker, copyOwner, copyMaker, memberWorker)) {
+        for (ScheduledThreadPoolExecutor each :
+                List.of(timer, snapshotWorker, snapshotSenderThread, snapshotCreatorThread, memberWorker)) {
             each.shutdown();
         }
     }

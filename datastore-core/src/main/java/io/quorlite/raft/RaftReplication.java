@@ -59,7 +59,7 @@ public final class RaftReplication implements Replication {
 
     private final RaftConfig config;
     private final PeerTransportConfig transportConfig;
-    private final RaftPorts ports;
+    private final RaftEnvironment ports;
     private volatile @Nullable RaftMember member;
     private @Nullable Replica replica;
     private boolean closed;
@@ -84,15 +84,15 @@ public final class RaftReplication implements Replication {
      * @param transportConfig the settings of the peer connections; unused if the member is not networked
      */
     RaftReplication(RaftConfig config, PeerTransportConfig transportConfig) {
-        this(config, transportConfig, RaftPorts.REAL);
+        this(config, transportConfig, RaftEnvironment.REAL);
     }
 
     /** Creates an instance on a simulated disk and network, for fault injection. */
-    RaftReplication(RaftConfig config, RaftPorts ports) {
+    RaftReplication(RaftConfig config, RaftEnvironment ports) {
         this(config, transport(config), ports);
     }
 
-    private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftPorts ports) {
+    private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftEnvironment ports) {
         if (transportConfig.memberId() != config.self().id() || transportConfig.clusterId() != config.clusterId()) {
             throw new IllegalArgumentException("the transport configuration belongs to another member or cluster");
         }
@@ -121,7 +121,7 @@ public final class RaftReplication implements Replication {
         try {
             segments = SegmentedLogStorage.open(
                     ports.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
-            boolean alone = !config.networked() || votesAlone(segments.recoveredConfiguration(), record);
+            boolean alone = !config.networked() || isOnlyVoter(segments.recoveredConfiguration(), record);
             requireMatchingLog(replica, segments.getLastLogIndex(), recordIndex, votes.getTerm(), alone);
             AddressBook book = new AddressBook();
             MemberRegistry registry = MemberRegistry.open(
@@ -155,7 +155,7 @@ public final class RaftReplication implements Replication {
     private void prepareDirectories() throws IOException {
         Files.createDirectories(config.directory());
         Files.createDirectories(config.staging());
-        deleteAllBut(StagedCopy.NAME, config.staging()); // the next download resumes from this file
+        deleteAllBut(SnapshotStagingFile.NAME, config.staging()); // the next download resumes from this file
         Path former = config.directory().resolve("staging"); // the location in release 0.1
         if (Files.isDirectory(former) && !Files.isSameFile(former, config.staging())) {
             deleteAllBut("", former);
@@ -181,7 +181,7 @@ public final class RaftReplication implements Replication {
     /**
      * Checks that the database and the log belong together. Fails if the database lacks entries that the log has
      * compacted, or if the log has lost entries and possibly votes. A member with other voters may have applied
-     * slightly more than its own log holds (see {@link LostTail}); a sole voter never has.
+     * slightly more than its own log holds (see {@link LostLogTailPolicy}); a sole voter never has.
      */
     private void requireMatchingLog(Replica replica, long lastIndex, long recordIndex, long term, boolean alone)
             throws CorruptLogException {
@@ -204,7 +204,7 @@ public final class RaftReplication implements Replication {
     }
 
     /** Returns whether this member is the only voter in its newest configuration. */
-    private boolean votesAlone(@Nullable ConfigurationEntry logged, @Nullable SnapshotMeta record) {
+    private boolean isOnlyVoter(@Nullable ConfigurationEntry logged, @Nullable SnapshotMeta record) {
         Configuration newest = logged != null
                 ? logged.getConf()
                 : record != null ? ReplicaStateMachine.membersOf(record) : initialConfiguration();
@@ -299,9 +299,9 @@ public final class RaftReplication implements Replication {
         if (!config.networked() || running == null || running.failed()) {
             return !config.networked();
         }
-        boolean told = running.membership().registry().hasSpread(config.self());
+        boolean told = running.membership().registry().isReplicated(config.self());
         if (!told) {
-            running.proposals().propose(MemberRegistry.entryOf(config.self()), UNHEARD);
+            running.proposals().propose(MemberRegistry.entryOf(config.self()), IGNORE_OUTCOME);
         }
         return told;
     }
@@ -391,7 +391,7 @@ public final class RaftReplication implements Replication {
     }
 
     /** A listener that ignores the outcome, for proposals that are repeated until they are seen to be committed. */
-    private static final ProposalListener UNHEARD = new ProposalListener() {
+    private static final ProposalListener IGNORE_OUTCOME = new ProposalListener() {
         @Override
         public void sent(long term) {}
 

@@ -39,8 +39,8 @@ final class ReadBarriers {
     private final BooleanSupplier membersChanging;
     private final ScheduledExecutorService timer;
     private final Duration timeout;
-    private final Rounds<Long> leaderRounds = new Rounds<>(this::leaderRound);
-    private final Rounds<Long> followerRounds = new Rounds<>(this::followerRound);
+    private final RequestCoalescer<Long> leaderRounds = new RequestCoalescer<>(this::leaderRound);
+    private final RequestCoalescer<Long> followerRounds = new RequestCoalescer<>(this::followerRound);
 
     ReadBarriers(
             EngineNode engine,
@@ -73,11 +73,12 @@ final class ReadBarriers {
         long term = ByteBuffer.wrap(question).getLong();
         Leadership.View view = leadership.view();
         if (!view.leading() || view.term() != term) {
-            reply.send(Answer.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader of term " + term)));
+            reply.send(
+                    PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader of term " + term)));
             return;
         }
         leaderRounds.join().whenComplete((index, error) -> {
-            reply.send(error == null ? Answer.done(index) : Answer.failed(error));
+            reply.send(error == null ? PeerResponse.done(index) : PeerResponse.failed(error));
         });
     }
 
@@ -105,10 +106,10 @@ final class ReadBarriers {
 
     private static CompletableFuture<Long> index(byte[] reply, @Nullable Throwable error) {
         if (error != null) {
-            return CompletableFuture.failedFuture(Answer.reason(error));
+            return CompletableFuture.failedFuture(PeerResponse.reason(error));
         }
-        Answer answer = Answer.decode(reply);
-        return answer.outcome() == Answer.Outcome.DONE
+        PeerResponse answer = PeerResponse.decode(reply);
+        return answer.outcome() == PeerResponse.Outcome.DONE
                 ? CompletableFuture.completedFuture(answer.longValue())
                 : CompletableFuture.failedFuture(answer.reason());
     }
@@ -148,19 +149,19 @@ final class ReadBarriers {
             if (!view.leading() || view.term() != term) {
                 fail(Kind.LEADER_CHANGED, "the leader of term " + term + " has lost its leadership");
             } else if (!view.ready()) {
-                again();
+                retry();
             } else if (membersChanging.getAsBoolean()) {
-                askLog();
+                proposeBarrierEntry();
             } else {
-                engine.confirmLeadership(this::succeed, this::again);
+                engine.confirmLeadership(this::succeed, this::retry);
             }
         }
 
-        private void askLog() {
+        private void proposeBarrierEntry() {
             EngineNode.propose(engine.node(), new Task(ByteBuffer.allocate(0), new BarrierEntry(), term));
         }
 
-        private void again() {
+        private void retry() {
             if (!result.isDone()) {
                 timer.schedule(this, RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -190,7 +191,7 @@ final class ReadBarriers {
                 if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
                     fail(Kind.STOPPED, "stopping");
                 } else {
-                    again(); // the entry is not known to be applied, so retry
+                    retry(); // the entry is not known to be applied, so retry
                 }
             }
         }

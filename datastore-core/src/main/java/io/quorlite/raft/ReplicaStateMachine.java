@@ -101,7 +101,7 @@ final class ReplicaStateMachine implements StateMachine {
                     flush();
                 }
             }
-            tellOthers(last);
+            notifyFollowers(last);
             flush();
             applied(last);
         } catch (Throwable t) { // the state no longer matches the log, so never continue
@@ -151,7 +151,7 @@ final class ReplicaStateMachine implements StateMachine {
      * Sends the commit index to the followers before applying locally, because a client of a follower waits for that
      * follower to apply the entry.
      */
-    private void tellOthers(long index) {
+    private void notifyFollowers(long index) {
         if (leadership.view().leading() && !moreFollows(index)) {
             notifier.committed(index, membership.current());
         }

@@ -1,6 +1,6 @@
 package io.quorlite.raft;
 
-import io.quorlite.raft.CopyDownload.Received;
+import io.quorlite.raft.SnapshotDownload.Received;
 import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
 import io.quorlite.sofajraft.error.RaftError;
 import io.quorlite.sofajraft.option.SnapshotCopierOptions;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStore implements SnapshotStorage {
     /** Provides the snapshots that have been downloaded from other members. */
-    interface Copies {
+    interface Downloads {
         /**
          * Returns the downloaded snapshot to install for a record at {@code index}, or null if the local database has
          * already applied that index.
@@ -34,7 +34,7 @@ final class SnapshotStore implements SnapshotStorage {
     private final Path file;
     private final long memberId;
     private final MemberRegistry registry;
-    private final Copies copies;
+    private final Downloads copies;
     private final FatalFailures failures;
     private volatile @Nullable SnapshotMeta latest;
 
@@ -43,7 +43,7 @@ final class SnapshotStore implements SnapshotStorage {
             @Nullable SnapshotMeta latest,
             long memberId,
             MemberRegistry registry,
-            Copies copies,
+            Downloads copies,
             FatalFailures failures) {
         this.file = file;
         this.latest = latest;
@@ -115,9 +115,9 @@ final class SnapshotStore implements SnapshotStorage {
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
             Received copy = copies.received(meta.getLastIncludedIndex());
             if (copy != null && copy.members().length > 0) {
-                registry.learn(copy.members()); // registry entries up to the snapshot's index will not be replayed
+                registry.merge(copy.members()); // registry entries up to the snapshot's index will not be replayed
             }
-            registry.learn(offered.members());
+            registry.merge(offered.members());
             return new FinishedCopier(new RecordReader(meta, copy == null ? null : copy.file()));
         } catch (IOException | RuntimeException e) {
             failures.log("cannot install a snapshot from '" + uri + "'", e);

@@ -20,13 +20,13 @@ import java.util.function.Consumer;
  *
  * <p>SOFAJRaft compacts the log up to the <em>previous</em> record, so the log always keeps the entries between two
  * records. Records are therefore at least as far apart as the log tail that followers may need, unless that tail
- * exceeds {@link #INTERVAL_SEGMENTS} log segments. A {@link LogHold} delays a record while a member needs the entries
+ * exceeds {@link #INTERVAL_SEGMENTS} log segments. A {@link LogRetention} delays a record while a member needs the entries
  * that it would drop.
  */
 final class Snapshots {
     private static final int INTERVAL_SEGMENTS = 4;
     private static final long LOG_SYNC_MILLIS_MAX = 10_000;
-    private static final long CUT_MILLIS_MAX = 10_000;
+    private static final long COMPACTION_MILLIS_MAX = 10_000;
     private static final int POLL_MILLIS = 5;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -39,7 +39,7 @@ final class Snapshots {
     private final long tailEntries;
     private final long intervalEntries;
     private final long intervalBytes;
-    private final LogHold hold;
+    private final LogRetention retention;
     private volatile boolean held; // written by the apply thread
     private long newestRecord; // as last seen by the apply thread, which owns this field and the next
     private long bytesSince;
@@ -53,7 +53,7 @@ final class Snapshots {
             SnapshotStore store,
             FatalFailures failures,
             ScheduledExecutorService worker,
-            LogHold hold,
+            LogRetention retention,
             RaftConfig config) {
         this.node = node;
         this.replica = replica;
@@ -61,7 +61,7 @@ final class Snapshots {
         this.store = store;
         this.failures = failures;
         this.worker = worker;
-        this.hold = hold;
+        this.retention = retention;
         this.tailEntries = config.logTailEntries();
         this.intervalEntries = Math.max(config.snapshotEntries(), config.logTailEntries());
         this.intervalBytes = INTERVAL_SEGMENTS * config.logSegmentBytes();
@@ -85,7 +85,7 @@ final class Snapshots {
         if (!longEnough && bytesSince < intervalBytes) {
             held = false;
         } else if (System.nanoTime() - lastTryNanos >= RETRY_NANOS) {
-            held = hold.holds(newestRecord, entriesSince, bytesSince, !longEnough);
+            held = retention.shouldRetain(newestRecord, entriesSince, bytesSince, !longEnough);
             if (!held && saving.compareAndSet(false, true)) {
                 lastTryNanos = System.nanoTime();
                 worker.execute(() -> node.snapshot(status -> saving.set(false)));
@@ -95,7 +95,7 @@ final class Snapshots {
 
     /** Returns whether log compaction is currently delayed because a member needs the entries. */
     boolean isHeld() {
-        return held && hold.isNeeded(store.lastIndex()); // held is stale if no entries were applied since
+        return held && retention.isNeeded(store.lastIndex()); // held is stale if no entries were applied since
     }
 
     /** Handles SOFAJRaft's request for a snapshot at the applied index {@code index}. Called on the apply thread. */
@@ -150,19 +150,19 @@ final class Snapshots {
         long before = store.lastIndex();
         if (applied - before < Math.max(1, tailEntries)) {
             if (tailEntries == 0 && applied == before && applied > 0) {
-                cutToRecord(done);
+                compactToRecord(done);
             } else {
                 done.complete(null); // the log holds only the tail that must be retained
             }
             return;
         }
-        snapshot(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CUT_MILLIS_MAX), status -> {
+        snapshot(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_MILLIS_MAX), status -> {
             if (!status.isOk()) {
                 done.completeExceptionally(failure(status));
             } else if (tailEntries == 0) {
-                cutToRecord(done);
+                compactToRecord(done);
             } else {
-                worker.execute(() -> awaitCut(before + 1, done));
+                worker.execute(() -> awaitCompaction(before + 1, done));
             }
         });
     }
@@ -171,11 +171,11 @@ final class Snapshots {
      * Compacts the log up to the newest record. SOFAJRaft does that if a snapshot is requested when there are no new
      * entries.
      */
-    private void cutToRecord(CompletableFuture<Void> done) {
+    private void compactToRecord(CompletableFuture<Void> done) {
         long record = store.lastIndex();
         snapshot(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CUT_MILLIS_MAX),
-                status -> worker.execute(() -> awaitCut(record + 1, done)));
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_MILLIS_MAX),
+                status -> worker.execute(() -> awaitCompaction(record + 1, done)));
     }
 
     /** Requests a snapshot record. If another one is in progress, retries until {@code endNanos}. */
@@ -189,9 +189,9 @@ final class Snapshots {
         });
     }
 
-    private void awaitCut(long firstIndex, CompletableFuture<Void> done) {
+    private void awaitCompaction(long firstIndex, CompletableFuture<Void> done) {
         for (long waited = 0; log.getFirstLogIndex() < firstIndex; waited += POLL_MILLIS) {
-            if (waited > CUT_MILLIS_MAX || failures.failed()) {
+            if (waited > COMPACTION_MILLIS_MAX || failures.failed()) {
                 done.completeExceptionally(new ReplicationException(
                         Kind.TIMEOUT, "timed out or failed while compacting the Raft log up to index " + firstIndex));
                 return;

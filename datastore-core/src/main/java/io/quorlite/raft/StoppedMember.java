@@ -64,7 +64,7 @@ public final class StoppedMember {
 
     /** Returns the first index of the log. Read-only. */
     public long firstIndex() throws IOException {
-        try (Opened opened = look()) {
+        try (Opened opened = openReadOnly()) {
             return opened.log.getFirstLogIndex();
         }
     }
@@ -80,7 +80,7 @@ public final class StoppedMember {
      * Read-only.
      */
     public void read(long index, EntryReader reader) throws IOException {
-        try (Opened opened = look()) {
+        try (Opened opened = openReadOnly()) {
             long last = opened.log.getLastLogIndex();
             for (long each = Math.max(index + 1, opened.log.getFirstLogIndex()); each <= last; each++) {
                 LogEntry entry = opened.log.getEntry(each);
@@ -99,7 +99,7 @@ public final class StoppedMember {
         }
     }
 
-    private Opened look() throws IOException {
+    private Opened openReadOnly() throws IOException {
         Disk disk = new ReadOnlyDisk();
         return new Opened(
                 disk,
@@ -114,7 +114,7 @@ public final class StoppedMember {
 
     /** Returns the state of the log. Read-only. */
     public Position position() throws IOException {
-        try (Opened opened = look()) {
+        try (Opened opened = openReadOnly()) {
             return new Position(
                     opened.votes.getTerm(),
                     opened.lastTerm(),

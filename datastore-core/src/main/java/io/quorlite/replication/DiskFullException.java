@@ -16,7 +16,7 @@ public final class DiskFullException extends IOException {
      * Lower-case message fragments that indicate a full disk: the English OS messages for no space and an exceeded user
      * quota, and the SQLite driver's codes for a full disk and for a WAL index that cannot grow.
      */
-    private static final List<String> WORDS =
+    private static final List<String> MESSAGE_FRAGMENTS =
             List.of("no space left on device", "disk quota exceeded", "[sqlite_full]", "[sqlite_ioerr_shmsize]");
 
     public DiskFullException(String message, Throwable cause) {
@@ -26,14 +26,14 @@ public final class DiskFullException extends IOException {
     /** Returns whether {@code failure} or one of its causes indicates a full disk, by its type or message. */
     public static boolean isBehind(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof DiskFullException || saysSo(cause.getMessage())) {
+            if (cause instanceof DiskFullException || indicatesFullDisk(cause.getMessage())) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean saysSo(@Nullable String message) {
-        return message != null && WORDS.stream().anyMatch(message.toLowerCase(Locale.ROOT)::contains);
+    private static boolean indicatesFullDisk(@Nullable String message) {
+        return message != null && MESSAGE_FRAGMENTS.stream().anyMatch(message.toLowerCase(Locale.ROOT)::contains);
     }
 }

@@ -98,7 +98,7 @@ public final class QuorumGuard {
                 action == Action.SHUT_OUT && refusal(Action.REMOVE, memberId).isEmpty()
                         ? "Remove the node instead, which also rejects its connections: node-agent remove-node "
                                 + names.apply(memberId) + "."
-                        : wayBack(others) + " or add a node first.");
+                        : recoveryAdvice(others) + " or add a node first.");
     }
 
     private String withoutMajority(List<RoleMember> voters) {
@@ -108,11 +108,11 @@ public final class QuorumGuard {
                         + " membership change can be committed. %s or see: node-agent recover force-single",
                 alive(voters),
                 voters.size() / 2 + 1,
-                wayBack(voters));
+                recoveryAdvice(voters));
     }
 
     /** Returns advice for regaining the quorum, as the start of a sentence that the caller continues with "or". */
-    private String wayBack(List<RoleMember> voters) {
+    private String recoveryAdvice(List<RoleMember> voters) {
         String offline = named(voters.stream().filter(m -> !m.online()).toList());
         String lagging =
                 named(voters.stream().filter(m -> m.online() && !m.caughtUp()).toList());

@@ -49,9 +49,9 @@ public final class RolePlanner {
         this.targets = targets;
         this.members =
                 all.stream().sorted(Comparator.comparingLong(RoleMember::id)).toList();
-        this.voters = chosen(RolePlanner::isVoter);
-        this.fitVoters = chosen(m -> isVoter(m) && m.online() && mayVote(m));
-        this.candidates = chosen(m -> !isVoter(m) && isHealthy(m) && mayVote(m));
+        this.voters = matching(RolePlanner::isVoter);
+        this.fitVoters = matching(m -> isVoter(m) && m.online() && mayVote(m));
+        this.candidates = matching(m -> !isVoter(m) && isHealthy(m) && mayVote(m));
         this.votersWanted = votersWanted();
         this.fitVotersByDomain = byDomain(fitVoters);
     }
@@ -103,7 +103,7 @@ public final class RolePlanner {
         if (demotion != null) {
             return demotion;
         }
-        RoleChange wish = promoteForWish();
+        RoleChange wish = promotePinned();
         return wish != null ? wish : promoteForDomains();
     }
 
@@ -115,10 +115,7 @@ public final class RolePlanner {
                 .orElse(null);
         return best == null
                 ? null
-                : promote(
-                        best,
-                        unfit,
-                        "only " + fitVoters.size() + " of " + votersWanted + " voters are available");
+                : promote(best, unfit, "only " + fitVoters.size() + " of " + votersWanted + " voters are available");
     }
 
     /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
@@ -141,7 +138,7 @@ public final class RolePlanner {
                 .orElse(null);
     }
 
-    private @Nullable RoleChange promoteForWish() {
+    private @Nullable RoleChange promotePinned() {
         RoleMember wished = candidates.stream()
                 .filter(RolePlanner::isPinned)
                 .min(LIGHTEST_FIRST)
@@ -243,34 +240,33 @@ public final class RolePlanner {
     // ---- learners
 
     private @Nullable RoleChange changeOfLearners() {
-        RoleChange change = labelAsWished();
+        RoleChange change = applyPinnedLabel();
         if (change == null) {
             change = fitStandbys().size() < targets.standbys() ? moreStandbys() : fewerStandbys();
         }
         return change != null ? change : firstRole();
     }
 
-    private @Nullable RoleChange labelAsWished() {
+    private @Nullable RoleChange applyPinnedLabel() {
         return members.stream()
-                .filter(m -> !isVoter(m) && !isArriving(m))
+                .filter(m -> !isVoter(m) && !isStillJoining(m))
                 .filter(m -> m.wish() == Role.STANDBY && m.role() == Role.SPARE
                         || m.wish() == Role.SPARE && m.role() == Role.STANDBY)
                 .findFirst()
-                .map(m -> new RoleChange(m.id(), wishOf(m), "an operator pinned it to this role"))
+                .map(m -> new RoleChange(m.id(), pinnedOrCurrentRole(m), "an operator pinned it to this role"))
                 .orElse(null);
     }
 
     private @Nullable RoleChange moreStandbys() {
         TreeMap<String, Integer> byDomain = byDomain(fitStandbys());
         return members.stream()
-                .filter(m -> m.role() == Role.SPARE && isHealthy(m) && isStandbyMaterial(m))
+                .filter(m -> m.role() == Role.SPARE && isHealthy(m) && isStandbyEligible(m))
                 .min(Comparator.comparingInt((RoleMember m) -> byDomain.getOrDefault(m.failureDomain(), 0))
                         .thenComparing(LIGHTEST_FIRST))
                 .map(m -> new RoleChange(
                         m.id(),
                         Role.STANDBY,
-                        "only " + fitStandbys().size() + " of " + targets.standbys()
-                                + " standbys are available"))
+                        "only " + fitStandbys().size() + " of " + targets.standbys() + " standbys are available"))
                 .orElse(null);
     }
 
@@ -278,7 +274,7 @@ public final class RolePlanner {
         List<RoleMember> fit = fitStandbys();
         TreeMap<String, Integer> byDomain = byDomain(fit);
         return members.stream()
-                .filter(m -> m.role() == Role.STANDBY && m.wish() != Role.STANDBY && !isArriving(m))
+                .filter(m -> m.role() == Role.STANDBY && m.wish() != Role.STANDBY && !isStillJoining(m))
                 .filter(m -> !fit.contains(m) || fit.size() > targets.standbys())
                 .max(Comparator.comparing((RoleMember m) -> !fit.contains(m))
                         .thenComparing(m -> byDomain.getOrDefault(m.failureDomain(), 0))
@@ -298,27 +294,27 @@ public final class RolePlanner {
     }
 
     private Role labelFor(RoleMember demoted) {
-        return demoted.online() && isStandbyMaterial(demoted) && fitStandbys().size() < targets.standbys()
+        return demoted.online() && isStandbyEligible(demoted) && fitStandbys().size() < targets.standbys()
                 ? Role.STANDBY
                 : Role.SPARE;
     }
 
     private List<RoleMember> fitStandbys() {
-        return chosen(m -> m.role() == Role.STANDBY && m.online() && isStandbyMaterial(m) && !isArriving(m));
+        return matching(m -> m.role() == Role.STANDBY && m.online() && isStandbyEligible(m) && !isStillJoining(m));
     }
 
-    private static boolean isStandbyMaterial(RoleMember m) {
+    private static boolean isStandbyEligible(RoleMember m) {
         return !m.draining() && m.wish() != Role.SPARE;
     }
 
     /** Returns whether the member is still joining, and is offline or lagging so that it cannot get a role yet. */
-    private static boolean isArriving(RoleMember m) {
+    private static boolean isStillJoining(RoleMember m) {
         return m.joining() && !isHealthy(m);
     }
 
     // ---- member predicates
 
-    private static Role wishOf(RoleMember m) {
+    private static Role pinnedOrCurrentRole(RoleMember m) {
         Role wish = m.wish();
         return wish == null ? m.role() : wish;
     }
@@ -348,7 +344,7 @@ public final class RolePlanner {
         return fitVotersByDomain.getOrDefault(m.failureDomain(), 0);
     }
 
-    private List<RoleMember> chosen(Predicate<RoleMember> condition) {
+    private List<RoleMember> matching(Predicate<RoleMember> condition) {
         return members.stream().filter(condition).toList();
     }
 

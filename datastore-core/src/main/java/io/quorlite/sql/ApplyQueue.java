@@ -18,14 +18,14 @@ final class ApplyQueue implements AutoCloseable {
     private record Task(long index, long bytes, Runnable run) {}
 
     private final Executor threads;
-    private final PassedIndex passed;
+    private final DispatchedIndex dispatched;
     private final Consumer<Throwable> fatal;
 
     private final Object lock = new Object();
     private final ArrayDeque<Task> tasks = new ArrayDeque<>(); // the head is the running task
     private long waitingBytes;
     private boolean running;
-    private boolean leaving;
+    private boolean shuttingDown;
     private @Nullable Thread thread; // the thread that runs the tasks
     private volatile boolean closed; // written under the lock
     private long closedAt; // the dispatched log index when the queue stopped
@@ -33,12 +33,12 @@ final class ApplyQueue implements AutoCloseable {
     /**
      * Creates an empty queue.
      *
-     * @param passed the log index up to which all tasks for this database have been added
+     * @param dispatched the log index up to which all tasks for this database have been added
      * @param fatal called with the exception if a task throws; no further task runs
      */
-    ApplyQueue(Executor threads, PassedIndex passed, Consumer<Throwable> fatal) {
+    ApplyQueue(Executor threads, DispatchedIndex dispatched, Consumer<Throwable> fatal) {
         this.threads = threads;
-        this.passed = passed;
+        this.dispatched = dispatched;
         this.fatal = fatal;
     }
 
@@ -52,7 +52,7 @@ final class ApplyQueue implements AutoCloseable {
         boolean interrupted = false;
         synchronized (lock) {
             while (!closed && !tasks.isEmpty() && waitingBytes + bytes > WAITING_BYTES_MAX) {
-                if (leaving) {
+                if (shuttingDown) {
                     stop();
                     break;
                 }
@@ -77,8 +77,8 @@ final class ApplyQueue implements AutoCloseable {
     }
 
     /** Appends a task that belongs to no log entry. It runs after all entries dispatched so far. */
-    void addBehind(Runnable task) {
-        add(passed.get() + 1, 0, task);
+    void addAfterDispatched(Runnable task) {
+        add(dispatched.get() + 1, 0, task);
     }
 
     /**
@@ -89,9 +89,9 @@ final class ApplyQueue implements AutoCloseable {
     void await(long index, long nanosMax) throws SqlFailure {
         long endNanos = System.nanoTime() + nanosMax;
         try {
-            passed.await(index, () -> closed, endNanos);
+            dispatched.await(index, () -> closed, endNanos);
             synchronized (lock) {
-                while (done() < index) {
+                while (appliedIndex() < index) {
                     long left = endNanos - System.nanoTime();
                     if (closed) {
                         throw new SqlFailure(
@@ -124,10 +124,10 @@ final class ApplyQueue implements AutoCloseable {
     }
 
     /** Returns the log index up to which all entries are applied. */
-    long done() {
+    long appliedIndex() {
         synchronized (lock) {
             Task first = tasks.peek();
-            return first != null ? first.index - 1 : closed ? closedAt : passed.get();
+            return first != null ? first.index - 1 : closed ? closedAt : dispatched.get();
         }
     }
 
@@ -181,9 +181,9 @@ final class ApplyQueue implements AutoCloseable {
      * Stops blocking {@link #add} because the member is shutting down. If the queue overflows, it stops, and the
      * remaining entries are replayed after the restart.
      */
-    void leave() {
+    void beginShutdown() {
         synchronized (lock) {
-            leaving = true;
+            shuttingDown = true;
             lock.notifyAll();
         }
     }
@@ -192,12 +192,12 @@ final class ApplyQueue implements AutoCloseable {
     void stop() {
         synchronized (lock) {
             if (!closed) {
-                closedAt = passed.get();
+                closedAt = dispatched.get();
                 closed = true;
             }
             lock.notifyAll();
         }
-        passed.wake();
+        dispatched.wake();
     }
 
     /**

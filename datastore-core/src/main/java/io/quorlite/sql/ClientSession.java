@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSession implements Session {
     private static final Set<String> CONTROL = Set.of("BEGIN", "COMMIT", "END", "ROLLBACK");
-    private static final String WHOLE = "quorlite_whole";
+    private static final String REQUEST_SAVEPOINT = "quorlite_whole";
 
     /**
      * The settings for the validity check. It uses a stale read, because a session stays valid while there is no
@@ -47,7 +47,7 @@ final class ClientSession implements Session {
     private final SessionMemory.Account account;
     private final ReentrantLock calls = new ReentrantLock(); // guards the non-volatile fields
     private ReadLevel level = ReadLevel.LINEARIZABLE;
-    private @Nullable SqlFailure forgotten; // why the transaction was aborted; reported on the next call
+    private @Nullable SqlFailure pendingAbort; // why the transaction was aborted; reported on the next call
     private long idleSinceNanos = System.nanoTime();
     private volatile boolean inTransaction;
     private volatile boolean ended; // closed by the database
@@ -117,14 +117,14 @@ final class ClientSession implements Session {
             if (!inTransaction) {
                 cursors.endOfTransaction();
             }
-            settle();
+            releaseMemory();
             idleSinceNanos = System.nanoTime();
             calls.unlock();
         }
     }
 
     /** Releases the memory of the rows that went to the client or were discarded. */
-    private void settle() {
+    private void releaseMemory() {
         account.settle(session.heldBytes() + (cursors.isEmpty() ? 0 : cursors.bytes()));
     }
 
@@ -141,13 +141,13 @@ final class ClientSession implements Session {
         if (closed) {
             throw new SessionException(Condition.CLOSED, "the session is closed");
         }
-        SqlFailure reason = forgotten;
+        SqlFailure reason = pendingAbort;
         if (reason != null) {
-            forgotten = null;
+            pendingAbort = null;
             throw reason;
         }
         if (ended) {
-            throw SqlFailure.closedHere();
+            throw SqlFailure.databaseClosed();
         }
     }
 
@@ -172,11 +172,11 @@ final class ClientSession implements Session {
         List<SqlText> texts = SqlText.split(request.sql());
         return call(request.timeoutMillis(), () -> {
             if (inTransaction) {
-                session.tellRowids(request.rowids());
+                session.setReturnRowids(request.rowids());
                 return isOneStep(texts, request) ? run(texts, request) : inSavepoint(texts, request);
             }
             use(request.transaction());
-            session.readWhole(texts.size() * request.parameters().size() > 1);
+            session.setBufferResults(texts.size() * request.parameters().size() > 1);
             try {
                 Results results = isOneStep(texts, request) ? run(texts, request) : inTransaction(texts, request);
                 if (!session.inTransaction()) {
@@ -184,7 +184,7 @@ final class ClientSession implements Session {
                 }
                 return results;
             } finally {
-                session.readWhole(false);
+                session.setBufferResults(false);
                 if (!session.inTransaction()) {
                     use(Transaction.DEFERRED);
                 }
@@ -195,7 +195,7 @@ final class ClientSession implements Session {
     private void use(Transaction transaction) {
         level = transaction.reads();
         session.setReadOnly(transaction.readOnly());
-        session.setWithoutKeys(!transaction.foreignKeys());
+        session.setForeignKeysOff(!transaction.foreignKeys());
     }
 
     /**
@@ -224,7 +224,7 @@ final class ClientSession implements Session {
     }
 
     private Results inSavepoint(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
-        control("SAVEPOINT " + WHOLE);
+        control("SAVEPOINT " + REQUEST_SAVEPOINT);
         boolean done = false;
         try {
             Results results = run(texts, request);
@@ -244,9 +244,9 @@ final class ClientSession implements Session {
     private void endSavepoint(boolean keep) throws SqlFailure {
         try {
             if (!keep) {
-                control("ROLLBACK TO " + WHOLE);
+                control("ROLLBACK TO " + REQUEST_SAVEPOINT);
             }
-            control("RELEASE " + WHOLE);
+            control("RELEASE " + REQUEST_SAVEPOINT);
         } catch (SqlFailure failure) {
             session.close();
             // CANCELLED would imply that the transaction is still open
@@ -297,7 +297,7 @@ final class ClientSession implements Session {
         for (Object value : values) {
             parameters.add(SqlValue.of(value));
         }
-        boolean told = session.tellsRowids();
+        boolean told = session.returnsRowids();
         SqlResult done = session.execute(text.sql(), List.of(parameters)).get(0);
         SqlRows rows = done.rows();
         return new Result(
@@ -324,7 +324,7 @@ final class ClientSession implements Session {
         calls.lock();
         try {
             cursors.discard(cursor);
-            settle();
+            releaseMemory();
         } finally {
             calls.unlock();
         }
@@ -350,10 +350,10 @@ final class ClientSession implements Session {
         try {
             boolean gone = ended && !closed;
             if (gone) {
-                giveUp("rolled back"); // the closing database would also do this once it gets the lock
+                abort("rolled back"); // the closing database would also do this once it gets the lock
                 inTransaction = false;
             }
-            forgotten = null; // the client wants a rollback anyway, so report no abort
+            pendingAbort = null; // the client wants a rollback anyway, so report no abort
             if (!gone) {
                 end(session::rollback);
             }
@@ -404,7 +404,7 @@ final class ClientSession implements Session {
     /**
      * Returns whether the client has left a transaction or cursor idle for at least {@code nanosMax}. Does not block.
      */
-    boolean isForgotten(long nanosMax) {
+    boolean isIdleFor(long nanosMax) {
         if (!calls.tryLock()) {
             return false;
         }
@@ -419,22 +419,22 @@ final class ClientSession implements Session {
      * Rolls back the transaction and closes the cursors if they have been idle for at least {@code nanosMax}. May take
      * long.
      */
-    void endIfForgotten(long nanosMax) {
+    void abortIfIdle(long nanosMax) {
         if (!calls.tryLock()) {
             return;
         }
         try {
-            if (isForgotten(nanosMax)) {
-                giveUp("the transaction was idle for too long and was rolled back; retry it");
+            if (isIdleFor(nanosMax)) {
+                abort("the transaction was idle for too long and was rolled back; retry it");
             }
         } finally {
             calls.unlock();
         }
     }
 
-    private void giveUp(String reason) {
+    private void abort(String reason) {
         if (session.inTransaction()) {
-            forgotten = SqlFailure.conflict(reason);
+            pendingAbort = SqlFailure.conflict(reason);
         }
         cursors.clear();
         try {
@@ -442,28 +442,28 @@ final class ClientSession implements Session {
         } catch (SqlFailure e) {
             // the transaction has ended regardless
         } finally {
-            settle();
+            releaseMemory();
         }
     }
 
     /** Cancels the running call and rejects further calls, because the database is closing on this member. */
     void end() {
         ended = true;
-        alone("the database was closed on this member, and the transaction was rolled back; retry it on"
+        cancelAndAbort("the database was closed on this member, and the transaction was rolled back; retry it on"
                 + " another member");
     }
 
     @Override
     public void close() {
         closed = true;
-        alone("closed");
+        cancelAndAbort("closed");
         inTransaction = false;
         timeout.close();
         all.remove(this);
     }
 
     /** Cancels another thread's running call, if any, then rolls back the transaction and closes the cursors. */
-    private void alone(String reason) {
+    private void cancelAndAbort(String reason) {
         boolean interrupted = false;
         for (boolean alone = calls.tryLock(); !alone; ) {
             session.cancel();
@@ -474,7 +474,7 @@ final class ClientSession implements Session {
             }
         }
         try {
-            giveUp(reason);
+            abort(reason);
         } finally {
             calls.unlock();
         }

@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class DroppedDatabases {
     private final Executor threads;
-    private final Map<Long, FutureTask<Void>> going = new ConcurrentHashMap<>();
+    private final Map<Long, FutureTask<Void>> removals = new ConcurrentHashMap<>();
 
     DroppedDatabases(Executor threads) {
         this.threads = threads;
@@ -28,10 +28,10 @@ final class DroppedDatabases {
         FutureTask<Void> gone = new FutureTask<>(removal, null) {
             @Override
             protected void done() {
-                going.remove(id, this);
+                removals.remove(id, this);
             }
         };
-        going.put(id, gone);
+        removals.put(id, gone);
         try {
             threads.execute(gone);
         } catch (RejectedExecutionException e) {
@@ -41,7 +41,7 @@ final class DroppedDatabases {
 
     /** Returns whether the removal of the database is pending or in progress. */
     boolean contains(long id) {
-        return going.containsKey(id);
+        return removals.containsKey(id);
     }
 
     /**
@@ -49,7 +49,7 @@ final class DroppedDatabases {
      * has not started.
      */
     void await(long id) {
-        FutureTask<Void> gone = going.get(id);
+        FutureTask<Void> gone = removals.get(id);
         if (gone == null) {
             return;
         }
@@ -70,6 +70,6 @@ final class DroppedDatabases {
     }
 
     void awaitAll() {
-        going.keySet().forEach(this::await);
+        removals.keySet().forEach(this::await);
     }
 }

@@ -47,18 +47,19 @@ public final class EmbeddedNodes implements SessionProvider {
         List<Node> running = new ArrayList<>(RUNNING);
         running.removeIf(node -> !node.name().equals(name));
         if (running.size() != 1) {
-            throw new SessionException(Condition.UNREACHABLE, running.isEmpty() ? nobody(name) : several(running));
+            throw new SessionException(
+                    Condition.UNREACHABLE, running.isEmpty() ? notFoundMessage(name) : ambiguousMessage(running));
         }
         return running.get(0).source(url.database(), isCreating(url));
     }
 
-    private static String nobody(String name) {
+    private static String notFoundMessage(String name) {
         String others = RUNNING.stream().map(Node::name).distinct().sorted().collect(Collectors.joining(", "));
         return "no node named \"" + name + "\" is running in this process"
                 + (others.isEmpty() ? ", nor is any other node" : "; running nodes: " + others);
     }
 
-    private static String several(List<Node> running) {
+    private static String ambiguousMessage(List<Node> running) {
         return running.size() + " nodes in this process are named \""
                 + running.get(0).name()
                 + "\"; give each a unique name, or get the DataSource from the node's Datastore";

@@ -23,7 +23,7 @@ final class FileLimit {
     private final SQLiteConnection connection;
     private final SqlQuota quota;
     private final long database;
-    private final LogRoom room;
+    private final ApplySpace space;
     private final long pageBytes;
     private final long unlimited;
     private boolean on;
@@ -33,13 +33,13 @@ final class FileLimit {
      *
      * @param database the database id
      */
-    FileLimit(SQLiteConnection connection, SqlQuota quota, long database, LogRoom room) throws SQLException {
+    FileLimit(SQLiteConnection connection, SqlQuota quota, long database, ApplySpace space) throws SQLException {
         this.connection = connection;
         this.quota = quota;
         this.database = database;
-        this.room = room;
-        this.pageBytes = SqliteDatabase.number(connection, "PRAGMA page_size");
-        this.unlimited = SqliteDatabase.number(connection, PAGES_MAX);
+        this.space = space;
+        this.pageBytes = SqliteDatabase.queryLong(connection, "PRAGMA page_size");
+        this.unlimited = SqliteDatabase.queryLong(connection, PAGES_MAX);
     }
 
     /**
@@ -54,7 +54,7 @@ final class FileLimit {
 
     /** Limits the file's growth to half the free disk space while a log entry is applied, until {@link #lift}. */
     void setForLog() {
-        long free = room.freeBytes();
+        long free = space.freeBytes();
         if (free < PLENTY_BYTES) {
             pages(number("PRAGMA page_count") + free / COPIES / pageBytes);
         }
@@ -75,19 +75,19 @@ final class FileLimit {
 
     private long number(String pragma) {
         try {
-            return SqliteDatabase.number(connection, pragma);
+            return SqliteDatabase.queryLong(connection, pragma);
         } catch (SQLException e) {
             throw StorageException.of("setting the size limit of a database file", e);
         }
     }
 
     /** Returns whether the disk is too full to continue applying log entries. */
-    boolean isDiskSpent() {
-        return room.isSpent();
+    boolean isDiskFull() {
+        return space.isExhausted();
     }
 
     /** Returns the rejection for a write that exceeds the quota, or null if there is no quota. */
-    @Nullable WriteRefusal refusal() {
+    @Nullable WriteRejection refusal() {
         return quota.bytes() == 0 ? null : quota.refusal();
     }
 }

@@ -16,16 +16,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs clients' transactions on the leader, from their first write on. Thread-safe, but each {@link Turn} must be used
+ * Runs clients' transactions on the leader, from their first write on. Thread-safe, but each {@link ScheduledTransaction} must be used
  * by one thread at a time.
  */
 final class LeaderTransactions {
     private static final Set<String> FREEING = Set.of("DELETE", "DROP", "VACUUM", "PRAGMA");
 
     private final SqlReplica replica;
-    private final WriterTurns turns;
+    private final WriteScheduler scheduler;
     private final LongSupplier millis;
-    private final Supplier<@Nullable WriteRefusal> refusal;
+    private final Supplier<@Nullable WriteRejection> refusal;
     private final Consumer<Throwable> failures;
 
     /**
@@ -37,12 +37,12 @@ final class LeaderTransactions {
      */
     LeaderTransactions(
             SqlReplica replica,
-            WriterTurns turns,
+            WriteScheduler scheduler,
             LongSupplier millis,
-            Supplier<@Nullable WriteRefusal> refusal,
+            Supplier<@Nullable WriteRejection> refusal,
             Consumer<Throwable> failures) {
         this.replica = replica;
-        this.turns = turns;
+        this.scheduler = scheduler;
         this.millis = millis;
         this.refusal = refusal;
         this.failures = failures;
@@ -53,16 +53,16 @@ final class LeaderTransactions {
      *
      * @param withoutKeys whether foreign keys are not enforced in it
      */
-    Turn turn(Transcript transcript, boolean withoutKeys) {
-        Turn turn = new Turn(transcript, turns.news());
-        turn.withoutKeys = withoutKeys;
-        turn.alone = withoutKeys;
+    ScheduledTransaction newTransaction(TransactionTranscript transcript, boolean withoutKeys) {
+        ScheduledTransaction turn = new ScheduledTransaction(transcript, scheduler.newCondition());
+        turn.foreignKeysOff = withoutKeys;
+        turn.exclusive = withoutKeys;
         return turn;
     }
 
     /** Acquires the write lock now. Otherwise the first statement acquires it. */
-    void begin(Turn turn) throws SqlFailure {
-        use(turn, null, transaction -> true);
+    void begin(ScheduledTransaction turn) throws SqlFailure {
+        withWriteLock(turn, null, transaction -> true);
     }
 
     /**
@@ -71,10 +71,11 @@ final class LeaderTransactions {
      * @throws SqlFailure if an execution fails; the earlier executions keep their effects. A conflict ends the
      *     transaction.
      */
-    List<SqlResult> execute(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+    List<SqlResult> execute(ScheduledTransaction turn, String sql, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         try {
-            return use(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
+            return withWriteLock(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
             if (turn.ended) {
                 awaitEnd(turn); // a constraint error may depend on a commit group that is not committed yet
@@ -84,15 +85,16 @@ final class LeaderTransactions {
     }
 
     /** Describes a statement's parameters and columns, using the schema as the transaction sees it. */
-    Description describe(Turn turn, String sql) throws SqlFailure {
-        return use(turn, sql, transaction -> transaction.describe(sql));
+    Description describe(ScheduledTransaction turn, String sql) throws SqlFailure {
+        return withWriteLock(turn, sql, transaction -> transaction.describe(sql));
     }
 
     /** Runs a statement once for each parameter set, and commits the transaction if all executions succeed. */
-    List<SqlResult> executeAndCommit(Turn turn, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+    List<SqlResult> executeAndCommit(ScheduledTransaction turn, String sql, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
         turn.endsWithFailure = true;
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
-        Ran ran = use(turn, sql, transaction -> {
+        Ran ran = withWriteLock(turn, sql, transaction -> {
             Ran done;
             try {
                 done = new Ran(run(turn, transaction, sql, parameterSets, results), null);
@@ -119,7 +121,7 @@ final class LeaderTransactions {
      * @throws SqlFailure on a conflict (the transaction was rolled back), an unknown outcome, or a violated deferred
      *     constraint
      */
-    void commit(Turn turn) throws SqlFailure {
+    void commit(ScheduledTransaction turn) throws SqlFailure {
         end(turn, true);
         awaitEnd(turn);
     }
@@ -129,11 +131,11 @@ final class LeaderTransactions {
      *
      * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
      */
-    void rollback(Turn turn) throws SqlFailure {
-        if (turns.isLost(turn)) {
+    void rollback(ScheduledTransaction turn) throws SqlFailure {
+        if (scheduler.isAborted(turn)) {
             return;
         }
-        if (!turns.endUndone(turn)) {
+        if (!scheduler.endPreempted(turn)) {
             end(turn, false);
         }
         awaitOutcome(turn);
@@ -143,39 +145,39 @@ final class LeaderTransactions {
      * Returns whether the transaction ended without a commit or rollback by its client, for example because of a
      * constraint.
      */
-    boolean isOver(Turn turn) {
-        return turns.isLost(turn);
+    boolean isOver(ScheduledTransaction turn) {
+        return scheduler.isAborted(turn);
     }
 
     /** Rolls the transaction back without waiting and without reporting an error. */
-    void abandon(Turn turn) {
-        turns.abandon(turn, SqlFailure.conflict("the transaction was aborted and rolled back"));
+    void abandon(ScheduledTransaction turn) {
+        scheduler.abandon(turn, SqlFailure.conflict("the transaction was aborted and rolled back"));
     }
 
     /** Cancels the transaction's running or waiting statement, if any. May be called from any thread. */
-    void cancel(Turn turn) {
-        turns.cancel(turn);
+    void cancel(ScheduledTransaction turn) {
+        scheduler.cancel(turn);
     }
 
-    private void awaitEnd(Turn turn) throws SqlFailure {
+    private void awaitEnd(ScheduledTransaction turn) throws SqlFailure {
         awaitOutcome(turn);
-        requireNewest(turn);
+        requireLatestState(turn);
     }
 
     /**
      * Verifies with a read barrier that a transaction without a log entry saw the latest state. No quorum has confirmed
      * its results, and a newer leader may have changed the data.
      */
-    private void requireNewest(Turn turn) throws SqlFailure {
+    private void requireLatestState(ScheduledTransaction turn) throws SqlFailure {
         ReadBarrier barrier = turn.barrier;
-        if (barrier != null && turn.restsOn != Turn.NOWHERE) {
+        if (barrier != null && turn.baseSequence != ScheduledTransaction.NO_SEQUENCE) {
             try {
                 barrier.await();
             } catch (SqlFailure failure) {
-                throw ofEnd(failure);
+                throw cancellationToConflict(failure);
             }
-            if (turns.isOutdated(turn)) {
-                throw SqlFailure.notLeading();
+            if (scheduler.isOutdated(turn)) {
+                throw SqlFailure.leaderChanged();
             }
         }
     }
@@ -184,11 +186,11 @@ final class LeaderTransactions {
      * Waits for the outcome of the transaction's commit group. If the transaction changed nothing, only its reads are
      * in doubt, so an unknown outcome is reported as a conflict.
      */
-    private void awaitOutcome(Turn turn) throws SqlFailure {
+    private void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
         try {
-            turns.awaitOutcome(turn);
+            scheduler.awaitOutcome(turn);
         } catch (SqlFailure failure) {
-            throw turn.kept || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
+            throw turn.hasChanges || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
                     ? failure
                     : SqlFailure.conflict(
                             "replication was not confirmed, so the transaction may have read uncommitted data; it"
@@ -197,16 +199,16 @@ final class LeaderTransactions {
     }
 
     /** Commits (if {@code keep}) or rolls back the transaction locally, without waiting for replication. */
-    void end(Turn turn, boolean keep) throws SqlFailure {
+    void end(ScheduledTransaction turn, boolean keep) throws SqlFailure {
         turn.endsWithFailure = true; // the client makes no further call, whatever the failure
         turn.ending = true;
         try {
-            use(turn, null, transaction -> {
+            withWriteLock(turn, null, transaction -> {
                 end(turn, transaction, keep);
                 return keep;
             });
         } catch (SqlFailure failure) {
-            throw ofEnd(failure);
+            throw cancellationToConflict(failure);
         }
     }
 
@@ -214,7 +216,7 @@ final class LeaderTransactions {
      * Converts a cancellation during commit or rollback into a conflict, because CANCELLED implies that the transaction
      * is still open.
      */
-    private static SqlFailure ofEnd(SqlFailure failure) {
+    private static SqlFailure cancellationToConflict(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
                 ? SqlFailure.conflict(
                         "the commit or rollback was cancelled, and the transaction was rolled back; retry the transaction")
@@ -228,8 +230,8 @@ final class LeaderTransactions {
      *     executions have already been replayed
      */
     private List<SqlResult> run(
-            Turn turn,
-            OwnTransaction transaction,
+            ScheduledTransaction turn,
+            LeaderTransaction transaction,
             String sql,
             List<List<SqlValue>> parameterSets,
             List<SqlResult> results)
@@ -237,20 +239,20 @@ final class LeaderTransactions {
         StatementTraits traits = traits(transaction, sql);
         boolean writes = traits != null && traits.role() == StatementTraits.Role.WRITE;
         boolean mayGrow = writes && !isFreeing(sql);
-        requireTaken(writes, mayGrow);
+        requireWriteAllowed(writes, mayGrow);
         SqlWriter writer = replica.writer();
         writer.setGrowing(mayGrow ? refusal : null); // a single statement can fill the disk
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
                 SqlResult result = turn.transcript.ask(transaction, sql, parameters, millis.getAsLong());
                 results.add(result);
-                if (traits != null && tellsOfRow(traits, result, turn.transcript.tellsRowids())) {
-                    turn.mayThink(Turn.THINKING_LONGER_NANOS);
+                if (traits != null && revealsRowid(traits, result, turn.transcript.returnsRowids())) {
+                    turn.allowIdle(ScheduledTransaction.LONG_IDLE_NANOS);
                 }
             }
             return results;
         } catch (SqlFailure e) {
-            WriteRefusal ended = writer.refusal(e);
+            WriteRejection ended = writer.refusal(e);
             throw ended == null ? e : ended.failure();
         } finally {
             writer.setGrowing(null);
@@ -258,20 +260,20 @@ final class LeaderTransactions {
     }
 
     /** Returns whether the result reveals a rowid that could change if other transactions insert first. */
-    private static boolean tellsOfRow(StatementTraits traits, SqlResult result, boolean rowids) {
+    private static boolean revealsRowid(StatementTraits traits, SqlResult result, boolean rowids) {
         boolean inserted = result.changes() > 0 && traits.rowid() != StatementTraits.Rowid.STAYS;
         return result.rows() == null ? inserted && rowids : inserted || traits.asksSession();
     }
 
     /** Throws if the write is currently rejected. Statements that free space are accepted even on a full disk. */
-    private void requireTaken(boolean writes, boolean mayGrow) throws SqlFailure {
-        WriteRefusal now = refusal.get();
+    private void requireWriteAllowed(boolean writes, boolean mayGrow) throws SqlFailure {
+        WriteRejection now = refusal.get();
         if (now != null && writes && (now.whole() || mayGrow)) {
             throw now.failure();
         }
     }
 
-    private static @Nullable StatementTraits traits(OwnTransaction transaction, String sql) {
+    private static @Nullable StatementTraits traits(LeaderTransaction transaction, String sql) {
         try {
             return transaction.traits(sql);
         } catch (SqlFailure e) {
@@ -283,33 +285,35 @@ final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    private void end(Turn turn, OwnTransaction transaction, boolean keep) throws SQLException, SqlFailure {
-        if (keep && !transaction.isOver()) {
+    private void end(ScheduledTransaction turn, LeaderTransaction transaction, boolean keep)
+            throws SQLException, SqlFailure {
+        if (keep && !transaction.isRolledBack()) {
             transaction.flush();
-            turn.kept = transaction.hasChanged();
-            turns.round().finish();
+            turn.hasChanges = transaction.hasChanged();
+            scheduler.openGroup().finish();
         } else {
-            turns.round().abandon();
+            scheduler.openGroup().abandon();
         }
-        turn.leaveRound();
+        turn.leaveGroup();
         turn.ended = true;
     }
 
     private record Ran(List<SqlResult> results, @Nullable SqlFailure failure) {}
 
     /** An operation that runs while the write lock is held. */
-    private interface Use<T> {
-        T run(OwnTransaction transaction) throws SqlFailure, SQLException;
+    private interface LockedOperation<T> {
+        T run(LeaderTransaction transaction) throws SqlFailure, SQLException;
     }
 
     /** Waits for the write lock, replays the transaction if it was preempted, and continues it.
      *
      * @param sql the client's statement that {@code use} prepares or runs; null if there is none
      */
-    private <T> T use(Turn turn, @Nullable String sql, Use<T> use) throws SqlFailure {
+    private <T> T withWriteLock(ScheduledTransaction turn, @Nullable String sql, LockedOperation<T> use)
+            throws SqlFailure {
         turn.called();
         while (true) {
-            turns.enter(turn);
+            scheduler.enter(turn);
             long begunNanos = System.nanoTime();
             T result = null;
             SqlFailure failure = null;
@@ -319,13 +323,13 @@ final class LeaderTransactions {
                 failure = e;
             } catch (SQLException e) {
                 throw abort(turn, e);
-            } catch (OwnRound.ReplayException e) {
+            } catch (OpenCommitGroup.ReplayException e) {
                 throw abort(turn, e.reason());
             } catch (RuntimeException | Error e) {
                 // also out of memory: the writer's state is unknown, and nothing else releases the lock
                 throw broken(e);
             }
-            SqlFailure told = turns.leave(turn, begunNanos, failure);
+            SqlFailure told = scheduler.leave(turn, begunNanos, failure);
             if (told == null && result != null) {
                 return result;
             }
@@ -336,26 +340,26 @@ final class LeaderTransactions {
         }
     }
 
-    private boolean fitsThisStack(Turn turn, @Nullable String sql) throws SQLException {
+    private boolean fitsThisStack(ScheduledTransaction turn, @Nullable String sql) throws SQLException {
         if (LargeStack.isCurrent()) {
             return true;
         }
         StackGuard stack = replica.writer().stack();
-        if (!stack.isCurrent() && replica.own() == null) {
+        if (!stack.isCurrent() && replica.openGroup() == null) {
             stack.refresh();
         }
-        OwnTransaction open = turn.transaction;
+        LeaderTransaction open = turn.transaction;
         return stack.isCurrent()
                 && (sql == null || stack.isShallow(sql))
                 && (open == null ? turn.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
     }
 
-    private <T> T runHere(Turn turn, Use<T> use) throws SqlFailure, SQLException {
+    private <T> T runHere(ScheduledTransaction turn, LockedOperation<T> use) throws SqlFailure, SQLException {
         replica.writer().limits().setAccount(turn.transcript.account());
-        return use.run(turn.transaction == null ? begun(turn) : turn.transaction);
+        return use.run(turn.transaction == null ? beginInGroup(turn) : turn.transaction);
     }
 
-    private <T> T runOnLargeStack(Turn turn, Use<T> use) throws SqlFailure, SQLException {
+    private <T> T runOnLargeStack(ScheduledTransaction turn, LockedOperation<T> use) throws SqlFailure, SQLException {
         try {
             return LargeStack.call(() -> runHere(turn, use));
         } catch (SqlFailure | SQLException | RuntimeException e) {
@@ -366,19 +370,19 @@ final class LeaderTransactions {
     }
 
     /** Discards the open commit group after an error outside a client's statement, unless the storage itself has failed. */
-    private SqlFailure abort(Turn turn, SQLException cause) {
+    private SqlFailure abort(ScheduledTransaction turn, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
         if (error.isStorageFailure()) {
             return broken(StorageException.of("using the write connection", cause));
         }
         SqlFailure failure = SqlFailure.conflict(
                 "the transaction was rolled back with its commit group (" + error.message() + "); retry it");
-        turns.abort(turn, failure);
+        scheduler.abort(turn, failure);
         return failure;
     }
 
     private SqlFailure broken(Throwable cause) {
-        SqlFailure told = turns.broken();
+        SqlFailure told = scheduler.broken();
         failures.accept(cause);
         return told;
     }
@@ -387,31 +391,31 @@ final class LeaderTransactions {
      * Begins the transaction in the open commit group, starting a group if necessary, and replays its earlier
      * statements.
      */
-    private OwnTransaction begun(Turn turn) throws SqlFailure, SQLException {
-        OwnRound round = replica.own();
-        if (round != null && round.isWithoutKeys() != turn.withoutKeys) {
+    private LeaderTransaction beginInGroup(ScheduledTransaction turn) throws SqlFailure, SQLException {
+        OpenCommitGroup round = replica.openGroup();
+        if (round != null && round.isForeignKeysOff() != turn.foreignKeysOff) {
             replica.undo(); // the group has no finished transaction
             round = null;
         }
         if (round == null) {
-            round = replica.begin(millis.getAsLong(), turn.withoutKeys);
+            round = replica.begin(millis.getAsLong(), turn.foreignKeysOff);
         }
-        if (turn.alone) {
-            round.becomeAlone();
+        if (turn.exclusive) {
+            round.makeExclusive();
         }
-        Transcript transcript = turn.transcript;
-        OwnTransaction transaction = round.begin(transcript.seed(), transcript.memory());
+        TransactionTranscript transcript = turn.transcript;
+        LeaderTransaction transaction = round.begin(transcript.seed(), transcript.memory());
         if (round.size() > 0 || replica.position().sequence() != turn.readSequence) {
             // otherwise its reads are still current
             try {
-                transcript.repeat(transaction);
+                transcript.replay(transaction);
             } catch (SqlFailure e) {
                 round.abandon(); // a partial replay must not stay in the group
                 throw e;
             }
         }
         turn.transaction = transaction;
-        turn.readSequence = Turn.NOWHERE;
+        turn.readSequence = ScheduledTransaction.NO_SEQUENCE;
         return transaction;
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  */
 final class LeadingTerm {
     /** The polling interval. A database is not notified if leadership is lost before its term was set. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private volatile long term;
 
@@ -25,7 +25,7 @@ final class LeadingTerm {
 
     /** Waits until a term is set, {@code coming} returns false, or {@code nanosMax} has passed. */
     void await(BooleanSupplier coming, long nanosMax) throws SqlFailure {
-        for (long waited = 0; term == 0 && waited < nanosMax && coming.getAsBoolean(); waited += LOOK_NANOS) {
+        for (long waited = 0; term == 0 && waited < nanosMax && coming.getAsBoolean(); waited += POLL_NANOS) {
             pause();
         }
     }
@@ -34,7 +34,7 @@ final class LeadingTerm {
     private synchronized void pause() throws SqlFailure {
         try {
             if (term == 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, LOOK_NANOS);
+                TimeUnit.NANOSECONDS.timedWait(this, POLL_NANOS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -16,7 +16,7 @@ final class OpenCursors {
     static final long PAGE_BYTES = 1 << 20;
 
     /** Reads further rows of an open query from SQLite. */
-    interface Reading {
+    interface RowFetcher {
         List<@Nullable Object[]> read(UnreadRows rows, int rowsMax, long bytesMax) throws SqlFailure;
     }
 
@@ -28,7 +28,7 @@ final class OpenCursors {
      * @param ofTransaction whether the cursor closes with the current transaction
      * @param bytes the heap size of all rows in the list that {@code rows} is a view of
      */
-    private record Rest(
+    private record Cursor(
             List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction, long bytes) {
         boolean isEmpty() {
             return rows.isEmpty() && unread == null;
@@ -41,11 +41,11 @@ final class OpenCursors {
         }
     }
 
-    private final Reading reading;
-    private final Map<Long, Rest> open = new HashMap<>();
+    private final RowFetcher reading;
+    private final Map<Long, Cursor> open = new HashMap<>();
     private long last;
 
-    OpenCursors(Reading reading) {
+    OpenCursors(RowFetcher reading) {
         this.reading = reading;
     }
 
@@ -56,12 +56,12 @@ final class OpenCursors {
         if (end == rows.size() && answer.unread() == null) {
             return new Page(rows, Page.END);
         }
-        Rest rest = new Rest(
+        Cursor rest = new Cursor(
                 rows.subList(end, rows.size()),
                 answer.unread(),
                 ofTransaction,
                 rows.stream()
-                        .mapToLong(row -> Answers.VALUE_BYTES + Answers.bytes(row))
+                        .mapToLong(row -> RowSink.VALUE_BYTES + RowSink.bytes(row))
                         .sum());
         if (open.size() >= MAX) {
             rest.close();
@@ -77,13 +77,13 @@ final class OpenCursors {
     private static int pageEnd(List<@Nullable Object[]> rows, int pageRows) {
         int end = 0;
         for (long bytes = 0; end < Math.min(rows.size(), pageRows) && bytes < PAGE_BYTES; end++) {
-            bytes += Answers.bytes(rows.get(end));
+            bytes += RowSink.bytes(rows.get(end));
         }
         return end;
     }
 
     Page fetch(long cursor, int pageRows) throws SessionException, SqlFailure {
-        Rest rest = open.remove(cursor);
+        Cursor rest = open.remove(cursor);
         if (rest == null || rest.unread != null && rest.unread.isClosed()) {
             throw new SessionException(
                     Condition.CURSOR_ENDED, "the result set is closed, or its transaction has ended");
@@ -93,16 +93,16 @@ final class OpenCursors {
             return page(
                     cursor,
                     rows,
-                    new Rest(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction, 0));
+                    new Cursor(List.of(), rest.unread.isAtEnd() ? null : rest.unread, rest.ofTransaction, 0));
         }
         int end = pageEnd(rest.rows, pageRows);
         return page(
                 cursor,
                 rest.rows.subList(0, end),
-                new Rest(rest.rows.subList(end, rest.rows.size()), rest.unread, rest.ofTransaction, rest.bytes));
+                new Cursor(rest.rows.subList(end, rest.rows.size()), rest.unread, rest.ofTransaction, rest.bytes));
     }
 
-    private Page page(long cursor, List<@Nullable Object[]> rows, Rest rest) {
+    private Page page(long cursor, List<@Nullable Object[]> rows, Cursor rest) {
         if (rest.isEmpty()) {
             return new Page(rows, Page.END);
         }
@@ -111,7 +111,7 @@ final class OpenCursors {
     }
 
     void discard(long cursor) {
-        Rest rest = open.remove(cursor);
+        Cursor rest = open.remove(cursor);
         if (rest != null) {
             rest.close();
         }
@@ -121,11 +121,11 @@ final class OpenCursors {
      * Keeps fully buffered cursors open beyond their transaction, which ended before the client received any result.
      */
     void outliveTransaction() {
-        open.replaceAll((cursor, rest) -> rest.unread == null ? new Rest(rest.rows, null, false, rest.bytes) : rest);
+        open.replaceAll((cursor, rest) -> rest.unread == null ? new Cursor(rest.rows, null, false, rest.bytes) : rest);
     }
 
     void endOfTransaction() {
-        open.values().removeIf(Rest::ofTransaction); // their SQLite statements ended with the transaction
+        open.values().removeIf(Cursor::ofTransaction); // their SQLite statements ended with the transaction
     }
 
     boolean isEmpty() {
@@ -135,14 +135,14 @@ final class OpenCursors {
     /** Returns about how much heap the unread rows take. */
     long bytes() {
         long bytes = 0;
-        for (Rest rest : open.values()) {
+        for (Cursor rest : open.values()) {
             bytes += rest.bytes + (rest.unread == null ? 0 : rest.unread.heldBytes());
         }
         return bytes;
     }
 
     void clear() {
-        open.values().forEach(Rest::close);
+        open.values().forEach(Cursor::close);
         open.clear();
     }
 }

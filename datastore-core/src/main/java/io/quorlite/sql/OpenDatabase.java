@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.sql.SqlDatabase.Surroundings;
+import io.quorlite.sql.SqlDatabase.Environment;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseFiles;
 import io.quorlite.sqlite.StorageException;
@@ -23,21 +23,21 @@ import org.slf4j.LoggerFactory;
  * @param turns the scheduler of the write lock
  * @param leader runs clients' write transactions while this member is the leader
  */
-record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, LeaderTransactions leader) {
+record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler turns, LeaderTransactions leader) {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
-    private static final String DAMAGED = ".damaged";
+    private static final String QUARANTINE_SUFFIX = ".damaged";
     private static final List<String> PARTS = List.of("", "-wal");
 
     /**
      * Opens the database file, creating it if it is missing. A corrupt file is replaced by an empty one, to be rebuilt
      * from the log or a snapshot. The corrupt file is kept next to it, because a single-node cluster has no other copy.
      *
-     * @param length receives the file's length; see {@link SqlReplica#tellLength}
+     * @param length receives the file's length; see {@link SqlReplica#setSizeListener}
      */
     static OpenDatabase open(
             Path file,
             long id,
-            Surroundings surroundings,
+            Environment surroundings,
             SqlQuota quota,
             LongConsumer length,
             Consumer<Throwable> failures)
@@ -46,8 +46,8 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
         try {
             replica = SqlReplica.open(file, id, surroundings.threads(), failures);
         } catch (CorruptDatabaseException damage) {
-            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, DAMAGED, damage);
-            putAside(file);
+            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, QUARANTINE_SUFFIX, damage);
+            quarantine(file);
             replica = SqlReplica.open(file, id, surroundings.threads(), failures);
         }
         try {
@@ -58,12 +58,13 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
             replica.writer()
                     .limits()
                     .limitTempFiles(() -> quota.tempBytesMax(surroundings.room()) + 2 * committed.get());
-            replica.tellLength(length.andThen(committed::set));
+            replica.setSizeListener(length.andThen(committed::set));
         } catch (SQLException e) {
             replica.close();
             throw StorageException.of("initializing " + file, e);
         }
-        WriterTurns turns = new WriterTurns(replica, surroundings.log(), surroundings.outcomeNanosMax(), failures);
+        WriteScheduler turns =
+                new WriteScheduler(replica, surroundings.log(), surroundings.outcomeNanosMax(), failures);
         return new OpenDatabase(
                 replica,
                 new SqlReaders(replica.database(), () -> quota.tempBytesMax(surroundings.room())),
@@ -71,25 +72,28 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriterTurns turns, L
                 new LeaderTransactions(replica, turns, surroundings.millis(), surroundings.refusal(), failures));
     }
 
-    static boolean isDamagedOne(Path file) {
-        return file.toString().endsWith(DAMAGED);
+    static boolean isQuarantined(Path file) {
+        return file.toString().endsWith(QUARANTINE_SUFFIX);
     }
 
     /** Returns the path to which a corrupt database file is moved. */
-    static Path damaged(Path file) {
-        return DatabaseFiles.sibling(file, DAMAGED);
+    static Path quarantinePath(Path file) {
+        return DatabaseFiles.sibling(file, QUARANTINE_SUFFIX);
     }
 
-    private static void putAside(Path file) throws IOException {
+    private static void quarantine(Path file) throws IOException {
         for (String part : PARTS) {
             Path damaged = DatabaseFiles.sibling(file, part);
             if (Files.exists(damaged)) {
-                Files.move(damaged, DatabaseFiles.sibling(file, DAMAGED + part), StandardCopyOption.REPLACE_EXISTING);
+                Files.move(
+                        damaged,
+                        DatabaseFiles.sibling(file, QUARANTINE_SUFFIX + part),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }
 
-    RoundPosition position() {
+    CommitGroupPosition position() {
         return replica.position();
     }
 }

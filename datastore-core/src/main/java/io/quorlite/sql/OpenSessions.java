@@ -19,14 +19,15 @@ final class OpenSessions implements AutoCloseable {
     /** The idle timeout of a transaction or cursor. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    private static final long LOOK_SECONDS = 30;
+    private static final long CHECK_INTERVAL_SECONDS = 30;
 
     private volatile SessionMemory memory = SessionMemory.OF_PROCESS;
     private final Executor threads;
     private final Consumer<Throwable> failures;
     private final Set<ClientSession> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ending = new AtomicBoolean();
-    private @Nullable ScheduledFuture<?> looking; // the periodic idle check, set while sessions exist; guarded by this
+    private @Nullable ScheduledFuture<?>
+            idleCheck; // the periodic idle check, set while sessions exist; guarded by this
     private boolean closed;
 
     /**
@@ -47,11 +48,11 @@ final class OpenSessions implements AutoCloseable {
      */
     synchronized void add(ClientSession session, ScheduledExecutorService timer) throws SqlFailure {
         if (closed) {
-            throw SqlFailure.closedHere();
+            throw SqlFailure.databaseClosed();
         }
-        if (looking == null) {
-            looking = timer.scheduleWithFixedDelay(
-                    () -> look(IDLE_NANOS_MAX), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        if (idleCheck == null) {
+            idleCheck = timer.scheduleWithFixedDelay(
+                    () -> expireIdle(IDLE_NANOS_MAX), CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
         }
         open.add(session);
     }
@@ -60,8 +61,8 @@ final class OpenSessions implements AutoCloseable {
      * Ends, in the background, the transactions and cursors that have been idle for at least {@code nanosMax}. Does not
      * block.
      */
-    void look(long nanosMax) {
-        if (open.stream().noneMatch(one -> one.isForgotten(nanosMax)) || !ending.compareAndSet(false, true)) {
+    void expireIdle(long nanosMax) {
+        if (open.stream().noneMatch(one -> one.isIdleFor(nanosMax)) || !ending.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -73,7 +74,7 @@ final class OpenSessions implements AutoCloseable {
 
     private void end(long nanosMax) {
         try {
-            open.forEach(one -> one.endIfForgotten(nanosMax));
+            open.forEach(one -> one.abortIfIdle(nanosMax));
         } catch (RuntimeException | Error e) {
             failures.accept(e);
         } finally {
@@ -96,9 +97,9 @@ final class OpenSessions implements AutoCloseable {
 
     synchronized void remove(ClientSession session) {
         open.remove(session);
-        if (open.isEmpty() && looking != null) {
-            looking.cancel(false);
-            looking = null;
+        if (open.isEmpty() && idleCheck != null) {
+            idleCheck.cancel(false);
+            idleCheck = null;
         }
     }
 
@@ -107,8 +108,8 @@ final class OpenSessions implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
-            if (looking != null) {
-                looking.cancel(false);
+            if (idleCheck != null) {
+                idleCheck.cancel(false);
             }
         }
         open.forEach(ClientSession::end);

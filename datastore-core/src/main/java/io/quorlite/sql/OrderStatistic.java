@@ -23,7 +23,7 @@ final class OrderStatistic extends Function.Aggregate {
 
     private final Kind kind;
     private final PlainSqlite sqlite;
-    private final Circumstances circumstances;
+    private final DeterministicContext circumstances;
 
     /** Integers, or reals in an encoding that has the same order. */
     private long[] values = NONE;
@@ -33,7 +33,7 @@ final class OrderStatistic extends Function.Aggregate {
     /** Whether the values are reals. The type of the first value decides, as in the native versions. */
     private boolean real;
 
-    OrderStatistic(Kind kind, PlainSqlite sqlite, Circumstances circumstances) {
+    OrderStatistic(Kind kind, PlainSqlite sqlite, DeterministicContext circumstances) {
         this.circumstances = circumstances;
         this.kind = kind;
         this.sqlite = sqlite;
@@ -47,7 +47,7 @@ final class OrderStatistic extends Function.Aggregate {
         }
         // A TEXT value that parses as a number is treated as that number.
         Object number = type == Codes.SQLITE_TEXT
-                ? sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0))
+                ? sqlite.queryValue("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0)", value_text(0))
                 : null;
         if (count == 0) {
             real = type != Codes.SQLITE_INTEGER && !(number instanceof Long);

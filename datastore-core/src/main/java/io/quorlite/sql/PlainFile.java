@@ -15,14 +15,14 @@ final class PlainFile {
     private PlainFile() {}
 
     /** Drops the internal tables from the file, in place. */
-    static void makeOf(Path copy) {
+    static void convert(Path copy) {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + copy);
                 Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA journal_mode = DELETE"); // leaves no -wal or -shm file
             List<String> own = new ArrayList<>();
             try (ResultSet tables = statement.executeQuery(
-                    "SELECT name FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 9) = '" + RoundTable.NAME
-                            + "'")) {
+                    "SELECT name FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 9) = '"
+                            + CommitGroupTable.NAME + "'")) {
                 while (tables.next()) {
                     own.add(tables.getString(1));
                 }

@@ -19,7 +19,7 @@ final class PlainSqlite implements AutoCloseable {
      * Prepared statements by SQL string. The map is bounded: there is one for each function and argument count, which
      * SQLite limits.
      */
-    private final Map<String, PreparedStatement> questions = new HashMap<>();
+    private final Map<String, PreparedStatement> statements = new HashMap<>();
 
     PlainSqlite() throws SQLException {
         connection = DriverManager.getConnection("jdbc:sqlite::memory:");
@@ -28,15 +28,16 @@ final class PlainSqlite implements AutoCloseable {
     /** Returns the result of the built-in {@code function} for these arguments. */
     @Nullable Object call(String function, @Nullable Object... arguments) throws SQLException {
         String marks = "?,".repeat(arguments.length);
-        return ask("SELECT " + function + "(" + marks.substring(0, Math.max(0, marks.length() - 1)) + ")", arguments);
+        return queryValue(
+                "SELECT " + function + "(" + marks.substring(0, Math.max(0, marks.length() - 1)) + ")", arguments);
     }
 
     /** Runs a query and returns its single value. */
-    @Nullable Object ask(String query, @Nullable Object... parameters) throws SQLException {
-        PreparedStatement statement = questions.get(query);
+    @Nullable Object queryValue(String query, @Nullable Object... parameters) throws SQLException {
+        PreparedStatement statement = statements.get(query);
         if (statement == null) {
             statement = connection.prepareStatement(query);
-            questions.put(query, statement);
+            statements.put(query, statement);
         }
         for (int i = 0; i < parameters.length; i++) {
             statement.setObject(i + 1, parameters[i]);

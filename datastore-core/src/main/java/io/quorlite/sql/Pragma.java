@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Pragma(String name, @Nullable String argument) {
     /** How a pragma is handled. */
-    enum Use {
+    enum Handling {
         /** Runs as a query on any connection. */
         READ,
         /** Changes the database, and is replicated. */
@@ -59,7 +59,7 @@ record Pragma(String name, @Nullable String argument) {
      * Pragmas whose assignments are ignored: clients never wait for SQLite's locks, each member does its own tuning,
      * and ANALYZE gathers statistics.
      */
-    private static final Set<String> NOTHINGS = Set.of(
+    private static final Set<String> IGNORED = Set.of(
             "analysis_limit",
             "busy_timeout",
             "cache_size",
@@ -97,7 +97,7 @@ record Pragma(String name, @Nullable String argument) {
      * Settings for which any value is accepted and ignored: SQLite ignores them for an existing database, or the Raft
      * log makes them irrelevant.
      */
-    private static final Set<String> LEFT =
+    private static final Set<String> IGNORED_SETTINGS =
             Set.of("auto_vacuum", "encoding", "journal_mode", "locking_mode", "page_size", "synchronous");
 
     /** Keyword arguments, mapped to the numbers that SQLite reports for them. */
@@ -116,14 +116,14 @@ record Pragma(String name, @Nullable String argument) {
             Map.entry("memory", "2"),
             Map.entry("extra", "3"));
 
-    static boolean isOne(String sql) {
+    static boolean isPragma(String sql) {
         SqlTokens tokens = new SqlTokens(sql);
         return tokens.next() && tokens.word().equals("PRAGMA");
     }
 
     /** Parses {@code sql}, or returns null if it is not a {@code PRAGMA}. */
     static @Nullable Pragma of(String sql) {
-        if (!isOne(sql)) {
+        if (!isPragma(sql)) {
             return null;
         }
         List<String> tokens = SqlTokens.first(sql, TOKENS_MAX);
@@ -145,32 +145,32 @@ record Pragma(String name, @Nullable String argument) {
      *
      * @throws SqlFailure if a replicated database does not support it
      */
-    Use use() throws SqlFailure {
-        if (NOTHINGS.contains(name)) {
-            return argument != null || name.equals("optimize") ? Use.NOTHING : Use.READ;
+    Handling handling() throws SqlFailure {
+        if (IGNORED.contains(name)) {
+            return argument != null || name.equals("optimize") ? Handling.NOTHING : Handling.READ;
         }
         if (argument != null && WRITES.contains(name)) {
-            return Use.WRITE;
+            return Handling.WRITE;
         }
         if (argument == null && SETTINGS.contains(name) || READS.contains(name) && !name.equals("schema_version")) {
-            return Use.READ;
+            return Handling.READ;
         }
         if (name.equals("schema_version") && argument == null) {
-            return Use.READ;
+            return Handling.READ;
         }
         if (argument != null && SETTINGS.contains(name)) {
-            return Use.SETTING;
+            return Handling.SETTING;
         }
         throw refusal();
     }
 
     /** Returns whether this pragma is ignored, whatever value it assigns. */
-    boolean isLeft() {
-        return LEFT.contains(name);
+    boolean isIgnoredSetting() {
+        return IGNORED_SETTINGS.contains(name);
     }
 
     /** Returns whether the argument equals {@code current}, the value that SQLite reports for this setting. */
-    boolean asksFor(@Nullable Object current) {
+    boolean matches(@Nullable Object current) {
         String wanted = String.valueOf(argument).toLowerCase(Locale.ROOT);
         String is = String.valueOf(current).toLowerCase(Locale.ROOT);
         return wanted.equals(is) || is.equals(NUMBERS.get(wanted));

@@ -23,8 +23,8 @@ import org.sqlite.core.SafeStmtPtr;
  * thread-safe.
  */
 final class PreparedStatements {
-    private static final int KEPT_MAX = 64;
-    private static final int KEPT_LENGTH_MAX = 16 << 10;
+    private static final int CACHED_MAX = 64;
+    private static final int CACHED_LENGTH_MAX = 16 << 10;
 
     /**
      * A placeholder that stops sqlite-jdbc from fetching the column names for every result set. Its copy of them is
@@ -33,8 +33,8 @@ final class PreparedStatements {
     private static final String[] NAMES_KNOWN = {};
 
     private final Connection connection;
-    private final Map<String, Prepared> kept = new LinkedHashMap<>(16, 0.75f, true);
-    private long schema = Changes.UNKNOWN;
+    private final Map<String, Prepared> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private long schema = ChangeCounter.UNKNOWN;
 
     PreparedStatements(Connection connection) {
         this.connection = connection;
@@ -45,17 +45,17 @@ final class PreparedStatements {
         final String sql;
         final PreparedStatement statement;
         final int parameters;
-        final boolean kept;
+        final boolean cacheable;
         private List<Column> columns = List.of();
-        private long schema = Changes.UNKNOWN; // the schema version for which the columns are valid
-        private @Nullable CoreResultSet answer; // sqlite-jdbc reuses one for each statement
+        private long schema = ChangeCounter.UNKNOWN; // the schema version for which the columns are valid
+        private @Nullable CoreResultSet resultSet; // sqlite-jdbc reuses one for each statement
 
         Prepared(String sql, PreparedStatement statement) throws SQLException {
             this.sql = sql;
             this.statement = statement;
             this.parameters = statement.getParameterMetaData().getParameterCount();
             // A PRAGMA may take effect when it is prepared, so it must be prepared for each execution.
-            this.kept = sql.length() <= KEPT_LENGTH_MAX && !Pragma.isOne(sql);
+            this.cacheable = sql.length() <= CACHED_LENGTH_MAX && !Pragma.isPragma(sql);
         }
 
         SafeStmtPtr pointer() {
@@ -63,7 +63,7 @@ final class PreparedStatements {
         }
 
         private boolean isKnown(long now) {
-            return now != Changes.UNKNOWN && schema == now;
+            return now != ChangeCounter.UNKNOWN && schema == now;
         }
 
         /**
@@ -72,11 +72,11 @@ final class PreparedStatements {
          * @param now the current schema version
          */
         ResultSet rows(long now) throws SQLException {
-            if (answer != null && isKnown(now)) {
-                answer.colsMeta = NAMES_KNOWN;
+            if (resultSet != null && isKnown(now)) {
+                resultSet.colsMeta = NAMES_KNOWN;
             }
             ResultSet rows = statement.getResultSet();
-            answer = (CoreResultSet) rows;
+            resultSet = (CoreResultSet) rows;
             return rows;
         }
 
@@ -86,7 +86,7 @@ final class PreparedStatements {
          */
         List<Column> columns(ResultSet rows, long now) throws SQLException {
             if (!isKnown(now)) {
-                columns = RowReader.columns(pointer(), rows.getMetaData());
+                columns = ResultRowReader.columns(pointer(), rows.getMetaData());
                 schema = now;
             }
             return columns;
@@ -96,14 +96,14 @@ final class PreparedStatements {
     /**
      * Sets the schema version that statements see from now on.
      *
-     * @param number the version, or {@link Changes#UNKNOWN} to bypass cached column metadata
+     * @param number the version, or {@link ChangeCounter#UNKNOWN} to bypass cached column metadata
      */
-    void see(long number) {
+    void setSchemaVersion(long number) {
         schema = number;
     }
 
     /** Runs a statement to completion with one set of parameters. */
-    void run(String sql, List<SqlValue> parameters, Answers answers) throws SQLException {
+    void run(String sql, List<SqlValue> parameters, RowSink answers) throws SQLException {
         Prepared prepared = take(sql);
         try {
             if (execute(prepared.statement, parameters)) {
@@ -113,7 +113,7 @@ final class PreparedStatements {
             prepared.statement.close(); // sqlite-jdbc has already closed it after most errors
             throw e;
         }
-        giveBack(prepared);
+        release(prepared);
     }
 
     private static boolean execute(PreparedStatement statement, List<SqlValue> parameters) throws SQLException {
@@ -134,7 +134,7 @@ final class PreparedStatements {
             prepared.statement.close();
             throw e;
         }
-        giveBack(prepared);
+        release(prepared);
         return null;
     }
 
@@ -143,13 +143,13 @@ final class PreparedStatements {
         private final Prepared prepared;
         private final ResultSet rows;
         private final List<Column> columns;
-        private final RowReader reader;
+        private final ResultRowReader reader;
 
         private Open(Prepared prepared, LongConsumer charge) throws SQLException {
             this.prepared = prepared;
             this.rows = prepared.rows(schema);
             this.columns = prepared.columns(rows, schema);
-            this.reader = new RowReader(prepared.pointer(), columns.size(), charge);
+            this.reader = new ResultRowReader(prepared.pointer(), columns.size(), charge);
         }
 
         List<Column> columns() {
@@ -171,15 +171,15 @@ final class PreparedStatements {
             if (failed) {
                 prepared.statement.close();
             } else {
-                giveBack(prepared);
+                release(prepared);
             }
         }
     }
 
-    private void read(Prepared prepared, Answers answers) throws SQLException {
+    private void read(Prepared prepared, RowSink answers) throws SQLException {
         try (ResultSet rows = prepared.rows(schema)) {
             List<Column> columns = prepared.columns(rows, schema);
-            RowReader reader = new RowReader(prepared.pointer(), columns.size(), answers::charge);
+            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), answers::charge);
             answers.columns(columns);
             while (rows.next()) {
                 answers.row(reader.row());
@@ -189,13 +189,14 @@ final class PreparedStatements {
 
     /** Describes a statement's parameters and columns without running it. */
     Description describe(StatementTraits traits) throws SqlFailure {
-        if (traits.role() == StatementTraits.Role.NOTHING || traits.isDoneWhenPrepared()) {
+        if (traits.role() == StatementTraits.Role.NOTHING || traits.runsWhenPrepared()) {
             return new Description(0, List.of());
         }
         try {
             Prepared prepared = take(traits.sql());
-            Description described = new Description(prepared.parameters, RowReader.columns(prepared.pointer(), null));
-            giveBack(prepared);
+            Description described =
+                    new Description(prepared.parameters, ResultRowReader.columns(prepared.pointer(), null));
+            release(prepared);
             return described;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
@@ -208,7 +209,7 @@ final class PreparedStatements {
      * @throws SqlFailure if it differs from the statement's parameter count
      */
     void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
-        int wanted = traits.isDoneWhenPrepared() ? 0 : parameters(traits.sql());
+        int wanted = traits.runsWhenPrepared() ? 0 : parameters(traits.sql());
         if (wanted != values.size()) {
             throw SqlFailure.ofStatement(
                     SQLiteErrorCode.SQLITE_RANGE.code,
@@ -217,36 +218,36 @@ final class PreparedStatements {
     }
 
     private int parameters(String sql) throws SqlFailure {
-        Prepared known = kept.get(sql);
+        Prepared known = cache.get(sql);
         if (known != null) {
             return known.parameters;
         }
         try {
             Prepared prepared = take(sql);
-            giveBack(prepared);
+            release(prepared);
             return prepared.parameters;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
     }
 
-    /** Takes a statement out of the cache, or prepares it. The caller must pass it to {@link #giveBack} or close it. */
+    /** Takes a statement out of the cache, or prepares it. The caller must pass it to {@link #release} or close it. */
     private Prepared take(String sql) throws SQLException {
-        Prepared prepared = kept.remove(sql);
+        Prepared prepared = cache.remove(sql);
         return prepared == null ? new Prepared(sql, connection.prepareStatement(sql)) : prepared;
     }
 
-    private void giveBack(Prepared prepared) throws SQLException {
-        if (!prepared.kept) {
+    private void release(Prepared prepared) throws SQLException {
+        if (!prepared.cacheable) {
             prepared.statement.close();
             return;
         }
-        Prepared other = kept.put(prepared.sql, prepared);
+        Prepared other = cache.put(prepared.sql, prepared);
         if (other != null) {
             other.statement.close();
         }
-        if (kept.size() > KEPT_MAX) {
-            Iterator<Prepared> oldest = kept.values().iterator();
+        if (cache.size() > CACHED_MAX) {
+            Iterator<Prepared> oldest = cache.values().iterator();
             Prepared gone = oldest.next();
             oldest.remove();
             gone.statement.close();
@@ -255,9 +256,9 @@ final class PreparedStatements {
 
     /** Closes all cached statements, so that none of them blocks dropping a table. */
     void clear() throws SQLException {
-        for (Prepared prepared : kept.values()) {
+        for (Prepared prepared : cache.values()) {
             prepared.statement.close();
         }
-        kept.clear();
+        cache.clear();
     }
 }

@@ -40,7 +40,7 @@ final class ResultHash {
     void ended(int resultCode, long changes) {
         add(INTEGER, resultCode);
         add(INTEGER, changes);
-        value = SeededNumbers.mixed(value ^ crc.getValue());
+        value = SeededRandom.mixed(value ^ crc.getValue());
         crc.reset();
     }
 

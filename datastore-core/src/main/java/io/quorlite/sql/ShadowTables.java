@@ -34,7 +34,7 @@ final class ShadowTables {
     private ShadowTables() {}
 
     /** Rejects a schema change that drops or alters a shadow table, or attaches a trigger, an index or a foreign key to one. */
-    static void refuseChange(Connection connection, String sql) throws SQLException, SqlFailure {
+    static void rejectChange(Connection connection, String sql) throws SQLException, SqlFailure {
         List<String> targets = targets(sql);
         if (!targets.isEmpty()) {
             targets.retainAll(names(connection));
@@ -50,7 +50,7 @@ final class ShadowTables {
      * Rejects a write to a virtual table if a trigger, index or foreign key is attached to a shadow table. Version 0.2
      * allowed such attachments, and a foreign key may be created before its parent table.
      */
-    static void refuseAttachments(Connection connection) throws SQLException, SqlFailure {
+    static void rejectAttachments(Connection connection) throws SQLException, SqlFailure {
         Set<String> names = names(connection);
         for (SchemaObject object : SchemaObject.readAll(connection)) {
             for (String target : targets(object.sql())) {

@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlRound;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.jdbc.session.Session;
@@ -31,7 +31,7 @@ public final class SqlDatabase implements AutoCloseable {
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     /** The additional disk space that must become free before an entry that did not fit is retried. */
-    private static final long MORE_ROOM_BYTES = 16 << 20;
+    private static final long RETRY_SPACE_BYTES = 16 << 20;
 
     /**
      * The services and settings that a database needs from the enclosing datastore.
@@ -46,37 +46,37 @@ public final class SqlDatabase implements AutoCloseable {
      * @param fatal called with a disk error, after which the member must stop
      * @param room the disk space available for applying log entries
      */
-    public record Surroundings(
-            RoundLog log,
+    public record Environment(
+            CommitGroupLog log,
             long outcomeNanosMax,
             long statementNanosMax,
             LongSupplier millis,
             LongSupplier seeds,
-            Supplier<@Nullable WriteRefusal> refusal,
+            Supplier<@Nullable WriteRejection> refusal,
             Executor threads,
             Consumer<Throwable> fatal,
-            LogRoom room) {
+            ApplySpace room) {
         /** Creates an environment with unlimited disk space. */
-        public Surroundings(
-                RoundLog log,
+        public Environment(
+                CommitGroupLog log,
                 long outcomeNanosMax,
                 long statementNanosMax,
                 LongSupplier millis,
                 LongSupplier seeds,
-                Supplier<@Nullable WriteRefusal> refusal,
+                Supplier<@Nullable WriteRejection> refusal,
                 Executor threads,
                 Consumer<Throwable> fatal) {
-            this(log, outcomeNanosMax, statementNanosMax, millis, seeds, refusal, threads, fatal, LogRoom.ENDLESS);
+            this(log, outcomeNanosMax, statementNanosMax, millis, seeds, refusal, threads, fatal, ApplySpace.UNLIMITED);
         }
     }
 
     private final Path file;
     private final long id;
-    private final Surroundings surroundings;
+    private final Environment environment;
     private final SqlQuota quota;
-    private final Soundness soundness;
+    private final DatabaseHealth health;
     private final ApplyQueue queue;
-    private final UndoneRounds undone;
+    private final UnappliedCommitGroups unapplied;
     private final OpenSessions sessions;
     private volatile @Nullable ResultDifference difference;
     private volatile boolean overruling;
@@ -86,11 +86,11 @@ public final class SqlDatabase implements AutoCloseable {
 
     // guarded by this
     private @Nullable OpenDatabase open;
-    private RoundPosition position = RoundPosition.START; // a lower bound while the file is closed
+    private CommitGroupPosition position = CommitGroupPosition.START; // a lower bound while the file is closed
     private final LeadingTerm leadingTerm = new LeadingTerm();
     private int uses;
     private int persisting; // the uses that are calls of persist()
-    private @Nullable RoundPosition durable; // the last synced position; null if unknown
+    private @Nullable CommitGroupPosition durable; // the last synced position; null if unknown
     private long usedNanos;
     private volatile boolean closed; // written under the lock
 
@@ -102,17 +102,17 @@ public final class SqlDatabase implements AutoCloseable {
      * @param passed the log index up to which all of this database's entries have been passed to {@link #apply}
      * @param quota the size quota shared by all databases
      */
-    SqlDatabase(Path file, long id, PassedIndex passed, Surroundings surroundings, SqlQuota quota) {
+    SqlDatabase(Path file, long id, DispatchedIndex passed, Environment environment, SqlQuota quota) {
         this.file = file;
         this.id = id;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.quota = quota;
-        this.soundness = new Soundness(id, surroundings.fatal(), this::stop);
-        this.sessions = new OpenSessions(surroundings.threads(), soundness);
-        this.queue = new ApplyQueue(surroundings.threads(), passed, soundness);
-        this.undone = new UndoneRounds(
+        this.health = new DatabaseHealth(id, environment.fatal(), this::stop);
+        this.sessions = new OpenSessions(environment.threads(), health);
+        this.queue = new ApplyQueue(environment.threads(), passed, health);
+        this.unapplied = new UnappliedCommitGroups(
                 DatabaseFiles.sibling(file, ".undone"),
-                () -> soundness.needsCopy() ? surroundings.room().freeBytes() : 0);
+                () -> health.needsSnapshot() ? environment.room().freeBytes() : 0);
     }
 
     /** Returns whether the database is closed, for example because it was dropped or the member is stopping. */
@@ -126,7 +126,7 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Reads the applied position from the file. Must be called before the database is used. */
-    synchronized void look() throws IOException {
+    synchronized void loadPosition() throws IOException {
         if (!DatabaseFiles.exists(file)) {
             return;
         }
@@ -135,10 +135,10 @@ public final class SqlDatabase implements AutoCloseable {
             closeIfIdle(0);
             return;
         }
-        RoundPosition found;
+        CommitGroupPosition found;
         try {
             found = LargeStack.call(() -> Optional.ofNullable(
-                            StoppedDatabase.ask(file, connection -> new RoundTable(connection).read())))
+                            StoppedDatabase.read(file, connection -> new CommitGroupTable(connection).read())))
                     .orElse(null);
         } catch (IOException | StorageException e) {
             found = null; // a normal open reports the cause, and may recover the file
@@ -147,14 +147,14 @@ public final class SqlDatabase implements AutoCloseable {
         position = found == null ? opened().position() : found;
     }
 
-    /** Opens the file if necessary, and keeps it open until {@link #giveBack} is called. */
-    synchronized OpenDatabase take() {
+    /** Opens the file if necessary, and keeps it open until {@link #release} is called. */
+    synchronized OpenDatabase acquire() {
         OpenDatabase taken = opened();
         uses++;
         return taken;
     }
 
-    synchronized void giveBack() {
+    synchronized void release() {
         uses--;
         usedNanos = System.nanoTime();
     }
@@ -170,7 +170,7 @@ public final class SqlDatabase implements AutoCloseable {
         OpenDatabase opened;
         try {
             opened = LargeStack.call(
-                    () -> OpenDatabase.open(file, id, surroundings, quota, bytes -> committedBytes = bytes, soundness));
+                    () -> OpenDatabase.open(file, id, environment, quota, bytes -> committedBytes = bytes, health));
         } catch (IOException e) {
             throw new StorageException("cannot open " + file, e);
         }
@@ -179,7 +179,8 @@ public final class SqlDatabase implements AutoCloseable {
             opened.replica().overruleResultsOf(overruled.term());
         }
         if (opened.position().sequence() < position.sequence()) {
-            lost("has applied only " + opened.position().sequence() + " of " + position.sequence() + " commit groups");
+            markNeedsSnapshot("has applied only " + opened.position().sequence() + " of " + position.sequence()
+                    + " commit groups");
         }
         if (leadingTerm.get() != 0) {
             opened.turns().open(leadingTerm.get());
@@ -192,7 +193,7 @@ public final class SqlDatabase implements AutoCloseable {
     /** Closes the file in the background if it has been idle for at least {@code nanos}. */
     void closeIfIdleLater(long nanos) {
         if (isIdle(nanos)) {
-            surroundings.threads().execute(() -> closeIfIdle(nanos));
+            environment.threads().execute(() -> closeIfIdle(nanos));
         }
     }
 
@@ -222,7 +223,7 @@ public final class SqlDatabase implements AutoCloseable {
             idle.readers().close();
             idle.replica().close();
         } catch (IOException | RuntimeException e) {
-            soundness.accept(e);
+            health.accept(e);
         }
     }
 
@@ -238,7 +239,7 @@ public final class SqlDatabase implements AutoCloseable {
             throws SessionException {
         OpenDatabase taken;
         try {
-            taken = take();
+            taken = acquire();
         } catch (StorageException e) {
             throw new SessionException(
                     Condition.UNREACHABLE, "this member cannot open the database: " + e.getMessage());
@@ -246,7 +247,7 @@ public final class SqlDatabase implements AutoCloseable {
         try {
             return ClientSession.open(limited -> session(taken, limited, elected), barrier, timer, sessions);
         } finally {
-            giveBack();
+            release();
         }
     }
 
@@ -260,14 +261,14 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     private SqlSession session(OpenDatabase parts, ReadBarrier barrier, BooleanSupplier elected) {
-        BooleanSupplier aboutToLead = () -> !closed && !needsCopy() && !lacksRoom() && elected.getAsBoolean();
+        BooleanSupplier aboutToLead = () -> !closed && !needsSnapshot() && !isPaused() && elected.getAsBoolean();
         ReadBarrier reads = () -> {
             awaitApplied(servingFrom);
             barrier.await();
         };
-        ReadBarrier whole = new SoundBarrier(
-                soundness, reads, () -> leadingTerm.await(aboutToLead, surroundings.outcomeNanosMax()));
-        return new SqlSession(parts.readers(), parts.leader(), whole, surroundings.millis(), surroundings.seeds());
+        ReadBarrier whole = new HealthCheckingBarrier(
+                health, reads, () -> leadingTerm.await(aboutToLead, environment.outcomeNanosMax()));
+        return new SqlSession(parts.readers(), parts.leader(), whole, environment.millis(), environment.seeds());
     }
 
     OpenSessions sessions() {
@@ -275,10 +276,10 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Returns the applied position. It is exact while the file is open and after {@link #look}, and otherwise a lower
+     * Returns the applied position. It is exact while the file is open and after {@link #loadPosition}, and otherwise a lower
      * bound.
      */
-    synchronized RoundPosition position() {
+    synchronized CommitGroupPosition position() {
         return open == null ? position : open.position();
     }
 
@@ -295,13 +296,13 @@ public final class SqlDatabase implements AutoCloseable {
         queue.add(index, 0, () -> {
             long had = position().sequence();
             if (had < rounds) {
-                lost("has applied only " + had + " of " + rounds + " commit groups");
+                markNeedsSnapshot("has applied only " + had + " of " + rounds + " commit groups");
             }
         });
     }
 
-    private void lost(String reason) {
-        soundness.lost(reason);
+    private void markNeedsSnapshot(String reason) {
+        health.markNeedsSnapshot(reason);
         queue.stop();
     }
 
@@ -312,8 +313,8 @@ public final class SqlDatabase implements AutoCloseable {
      * @throws SqlFailure if the wait times out, or this member cannot serve the database
      */
     public void awaitApplied(long index) throws SqlFailure {
-        queue.await(index, surroundings.statementNanosMax() + surroundings.outcomeNanosMax());
-        soundness.require();
+        queue.await(index, environment.statementNanosMax() + environment.outcomeNanosMax());
+        health.requireHealthy();
     }
 
     /**
@@ -321,50 +322,52 @@ public final class SqlDatabase implements AutoCloseable {
      *
      * @param bytes the approximate heap size of the group
      */
-    void apply(SqlRound round, long bytes, long index, long term) {
-        undone.add(new UndoneRounds.Given(round, bytes, index, term));
-        queue.add(index, bytes, () -> meet(round, index, term));
+    void apply(CommitGroup round, long bytes, long index, long term) {
+        unapplied.add(new UnappliedCommitGroups.Entry(round, bytes, index, term));
+        queue.add(index, bytes, () -> applyQueued(round, index, term));
     }
 
     /** Returns the commit groups that were received but not applied, for the instance that replaces this one. */
-    UndoneRounds undone() {
-        return undone;
+    UnappliedCommitGroups unapplied() {
+        return unapplied;
     }
 
-    private void meet(SqlRound round, long index, long term) {
-        long freeBytes = surroundings.room().freeBytes();
-        OpenDatabase taken = take();
+    private void applyQueued(CommitGroup round, long index, long term) {
+        long freeBytes = environment.room().freeBytes();
+        OpenDatabase taken = acquire();
         try {
-            RoundPosition had = taken.position();
+            CommitGroupPosition had = taken.position();
             long next = had.sequence() + 1;
             if (round.sequence() > next) {
-                lost("is missing the commit groups between " + had.sequence() + " and " + round.sequence());
+                markNeedsSnapshot(
+                        "is missing the commit groups between " + had.sequence() + " and " + round.sequence());
             } else if (round.sequence() == next && round.baseHash() != had.hash()) {
                 // a stale group would have a lower sequence number
-                lost("has diverged: the leader built commit group " + next + " on a different database state");
-            } else if (soundness.needsCopy()) {
+                markNeedsSnapshot(
+                        "has diverged: the leader built commit group " + next + " on a different database state");
+            } else if (health.needsSnapshot()) {
                 queue.stop();
             } else {
-                boolean ofSchema = Changes.mayBeOfSchema(round);
+                boolean ofSchema = ChangeCounter.mayChangeSchema(round);
                 taken.readers().changing(ofSchema);
                 try {
-                    taken.turns().meet(round, index, term);
+                    taken.turns().applyCommitted(round, index, term);
                 } finally {
                     taken.readers().changed(ofSchema);
                 }
-                undone.done();
+                unapplied.removeApplied();
             }
-        } catch (SqlReplica.EndedException e) {
+        } catch (SqlReplica.ClosingException e) {
             queue.stop(); // already stopped by the close
-        } catch (SqlReplica.RoomlessException e) {
-            wantedBytes = freeBytes + MORE_ROOM_BYTES;
-            soundness.waitForRoom();
+        } catch (SqlReplica.DiskFullException e) {
+            wantedBytes = freeBytes + RETRY_SPACE_BYTES;
+            health.markOutOfSpace();
             queue.stop();
         } catch (DivergedException e) {
             difference = e.difference();
-            lost("has diverged: " + e.getMessage());
+            markNeedsSnapshot("has diverged: " + e.getMessage());
         } finally {
-            giveBack();
+            release();
         }
     }
 
@@ -372,33 +375,31 @@ public final class SqlDatabase implements AutoCloseable {
      * Returns whether this replica is corrupt, incomplete or diverged. It then serves no client until a snapshot
      * replaces it.
      */
-    public boolean needsCopy() {
-        return soundness.needsCopy();
+    public boolean needsSnapshot() {
+        return health.needsSnapshot();
     }
 
     /** Returns whether applying is paused, because the disk is full or after an error. The database serves no client until it is reopened. */
-    public boolean lacksRoom() {
-        return soundness.lacksRoom() || soundness.isSuspended();
+    public boolean isPaused() {
+        return health.isOutOfSpace() || health.isSuspended();
     }
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
-    public boolean hasMoreRoom() {
-        return soundness.isSuspended()
-                ? soundness.isRetryDue()
-                : surroundings.room().freeBytes() >= wantedBytes;
+    public boolean isResumeDue() {
+        return health.isSuspended() ? health.isRetryDue() : environment.room().freeBytes() >= wantedBytes;
     }
 
     /**
      * Returns whether all unapplied commit groups are still buffered. If not, recovery needs a snapshot or a replay of
      * the log.
      */
-    public boolean keepsUndone() {
-        return undone.letGoIndex() == 0;
+    public boolean hasAllUnapplied() {
+        return unapplied.discardedIndex() == 0;
     }
 
     /** Returns the path at which the database file is kept if it was found corrupt. */
-    public Path damagedFile() {
-        return OpenDatabase.damaged(file);
+    public Path quarantineFile() {
+        return OpenDatabase.quarantinePath(file);
     }
 
     /** Returns the latest mismatch between this member's and the leader's results, or null if there was none. */
@@ -410,12 +411,12 @@ public final class SqlDatabase implements AutoCloseable {
      * Marks this replica as diverged: the majority had different results for the commit group with sequence number
      * {@code round}.
      */
-    public void outvoted(long round) {
-        lost("has diverged: its results for commit group " + round + " differ from the majority's");
+    public void markDiverged(long round) {
+        markNeedsSnapshot("has diverged: its results for commit group " + round + " differ from the majority's");
     }
 
     /** Returns a lower bound of the number of applied commit groups. */
-    public long rounds() {
+    public long commitGroupCount() {
         return position().sequence();
     }
 
@@ -432,8 +433,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Reports that the file is corrupt, so that it needs a snapshot from another member. */
-    public void damaged(CorruptDatabaseException damage) {
-        soundness.accept(damage);
+    public void markCorrupt(CorruptDatabaseException damage) {
+        health.accept(damage);
     }
 
     /** Starts accepting writes in {@code term}. The database must have applied all earlier entries. */
@@ -456,11 +457,11 @@ public final class SqlDatabase implements AutoCloseable {
      * applied.
      */
     void leadershipGained(long term) {
-        queue.addBehind(() -> lead(term));
+        queue.addAfterDispatched(() -> lead(term));
     }
 
     void leadershipLost() {
-        queue.addBehind(this::follow);
+        queue.addAfterDispatched(this::follow);
     }
 
     /**
@@ -472,8 +473,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Returns the log index up to which all entries are applied. */
-    long done() {
-        return queue.done();
+    long appliedIndex() {
+        return queue.appliedIndex();
     }
 
     /**
@@ -482,7 +483,7 @@ public final class SqlDatabase implements AutoCloseable {
      * @return the log index up to which this database no longer needs the log
      */
     long persist() throws IOException {
-        long done = queue.done();
+        long done = queue.appliedIndex();
         OpenDatabase persisted;
         synchronized (this) {
             persisted = open; // a closed file is already durable
@@ -490,14 +491,14 @@ public final class SqlDatabase implements AutoCloseable {
             uses += persisted == null ? 0 : 1;
         }
         if (persisted != null) {
-            RoundPosition reached = persisted.position();
+            CommitGroupPosition reached = persisted.position();
             try {
                 if (!reached.equals(durable())) {
                     persisted.replica().persist();
                     durable(reached);
                 }
             } catch (CorruptDatabaseException e) {
-                damaged(e); // not rethrown: the caller would blame the key-value store
+                markCorrupt(e); // not rethrown: the caller would blame the key-value store
             } finally {
                 synchronized (this) {
                     uses--; // not giveBack(): this must not reset the idle timer
@@ -506,24 +507,24 @@ public final class SqlDatabase implements AutoCloseable {
                 }
             }
         }
-        return soundness.needsCopy() ? Long.MAX_VALUE : done;
+        return health.needsSnapshot() ? Long.MAX_VALUE : done;
     }
 
-    private synchronized @Nullable RoundPosition durable() {
+    private synchronized @Nullable CommitGroupPosition durable() {
         return durable;
     }
 
-    private synchronized void durable(RoundPosition reached) {
+    private synchronized void durable(CommitGroupPosition reached) {
         durable = reached;
     }
 
     /** Writes a consistent copy to {@code target}, which must not exist. Does not block writes. */
     public void copyTo(Path target) throws IOException {
-        OpenDatabase copied = take();
+        OpenDatabase copied = acquire();
         try {
             LargeStack.run(() -> copied.replica().database().copyTo(target));
         } finally {
-            giveBack();
+            release();
         }
     }
 
@@ -535,7 +536,7 @@ public final class SqlDatabase implements AutoCloseable {
         copyTo(target);
         boolean done = false;
         try {
-            LargeStack.run(() -> PlainFile.makeOf(target));
+            LargeStack.run(() -> PlainFile.convert(target));
             done = true;
         } finally {
             if (!done) {
@@ -561,8 +562,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Stops blocking the Raft apply thread on a full apply queue, because the member is shutting down. */
-    void leave() {
-        queue.leave();
+    void beginShutdown() {
+        queue.beginShutdown();
     }
 
     /** Stops applying entries after the current one. */
@@ -576,21 +577,21 @@ public final class SqlDatabase implements AutoCloseable {
         if (ended != null) {
             LargeStack.run(ended.replica()::abandon);
         }
-        undone.close();
+        unapplied.close();
     }
 
     /** Ends all sessions and closes the database. Its file may be replaced after this method returns. */
     @Override
     public void close() {
-        makeRoom();
-        undone.close();
+        closeForReplacement();
+        unapplied.close();
     }
 
     /**
      * Closes the database, but keeps buffering unapplied and newly arriving commit groups for the instance that
      * replaces it.
      */
-    void makeRoom() {
+    void closeForReplacement() {
         OpenDatabase ended = end();
         if (ended != null) {
             LargeStack.run(ended.replica()::close);

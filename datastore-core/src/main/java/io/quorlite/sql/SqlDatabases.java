@@ -1,7 +1,7 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlRound;
-import io.quorlite.sql.SqlDatabase.Surroundings;
+import io.quorlite.command.CommitGroup;
+import io.quorlite.sql.SqlDatabase.Environment;
 import io.quorlite.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlDatabases implements AutoCloseable {
     /** The maximum size of a commit group in the log: an almost full group plus one transaction of maximum size. */
-    public static final int ROUND_BYTES_MAX = (int) (OwnRound.BYTES_MAX + OwnTransaction.BYTES_MAX);
+    public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + LeaderTransaction.BYTES_MAX);
 
     private static final Logger log = LoggerFactory.getLogger(SqlDatabases.class);
 
@@ -45,7 +45,7 @@ public final class SqlDatabases implements AutoCloseable {
     /**
      * The number of corrupt files of dropped databases that are kept. A single-node cluster has no other copy of them.
      */
-    private static final int DAMAGED_MAX = 3;
+    private static final int QUARANTINED_MAX = 3;
 
     /**
      * The number of open files above which idle ones are closed after one second instead of the normal idle timeout.
@@ -55,7 +55,7 @@ public final class SqlDatabases implements AutoCloseable {
     private static final long CROWDED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The interval at which {@link #awaitDone} checks whether the member is shutting down. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
      * The most backlog that a replacement database receives while the Raft apply thread is blocked. The rest is
@@ -70,10 +70,10 @@ public final class SqlDatabases implements AutoCloseable {
     private static final long AHEAD_TIMES = 4;
 
     private final Path directory;
-    private final Surroundings surroundings;
+    private final Environment environment;
     private final Map<Long, SqlDatabase> databases = new ConcurrentSkipListMap<>();
     private final DroppedDatabases dropped;
-    private final PassedIndex passed = new PassedIndex();
+    private final DispatchedIndex dispatched = new DispatchedIndex();
     private final SqlQuota quota = new SqlQuota(databases.values());
     private volatile boolean stopped;
     private volatile boolean closing;
@@ -85,10 +85,10 @@ public final class SqlDatabases implements AutoCloseable {
      *
      * @param directory the directory for their files, which is created with the first database
      */
-    public SqlDatabases(Path directory, Surroundings surroundings) {
+    public SqlDatabases(Path directory, Environment environment) {
         this.directory = directory;
-        this.surroundings = surroundings;
-        this.dropped = new DroppedDatabases(surroundings.threads());
+        this.environment = environment;
+        this.dropped = new DroppedDatabases(environment.threads());
     }
 
     /** Returns the database with this id, or null if there is none. */
@@ -98,7 +98,7 @@ public final class SqlDatabases implements AutoCloseable {
 
     /** Returns the number of log entries by which a database lags behind this member. May be called from any thread. */
     public long lag(SqlDatabase database) {
-        return Math.max(0, passed.get() - database.done());
+        return Math.max(0, dispatched.get() - database.appliedIndex());
     }
 
     /** Returns the size quota shared by all databases. Initially it is unlimited. */
@@ -121,17 +121,17 @@ public final class SqlDatabases implements AutoCloseable {
      */
     public long begin(Map<Long, Long> rounds, long index) throws IOException {
         delete(file -> file.endsWith(COPY), id -> true); // left by a crash
-        settle(rounds.keySet(), index);
+        reconcile(rounds.keySet(), index);
         long complete = index;
         for (Map.Entry<Long, SqlDatabase> each : databases.entrySet()) {
             SqlDatabase database = each.getValue();
             database.serveFrom(index);
-            RoundPosition position = database.position();
+            CommitGroupPosition position = database.position();
             if (position.sequence() < rounds.getOrDefault(each.getKey(), 0L)) {
                 complete = Math.min(complete, position.appliedIndex());
             }
         }
-        passed(complete);
+        dispatched(complete);
         return complete;
     }
 
@@ -150,19 +150,19 @@ public final class SqlDatabases implements AutoCloseable {
      */
     public void sweep() throws IOException {
         delete(id -> !databases.containsKey(id) && !dropped.contains(id));
-        forgetDamaged();
+        pruneQuarantined();
     }
 
-    private void forgetDamaged() throws IOException {
+    private void pruneQuarantined() throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
         }
         try (Stream<Path> files = Files.list(directory)) {
-            List<Path> damaged = files.filter(OpenDatabase::isDamagedOne)
-                    .filter(file -> databases.values().stream().noneMatch(each -> file.equals(each.damagedFile())))
+            List<Path> damaged = files.filter(OpenDatabase::isQuarantined)
+                    .filter(file -> databases.values().stream().noneMatch(each -> file.equals(each.quarantineFile())))
                     .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
                     .toList();
-            for (Path file : damaged.subList(Math.min(DAMAGED_MAX, damaged.size()), damaged.size())) {
+            for (Path file : damaged.subList(Math.min(QUARANTINED_MAX, damaged.size()), damaged.size())) {
                 Files.deleteIfExists(DatabaseFiles.sibling(file, "-wal"));
                 Files.delete(file);
             }
@@ -170,11 +170,11 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /** Creates and drops databases so that exactly {@code ids} exist, as of the current log entry. */
-    public void settle(Set<Long> ids) throws IOException {
-        settle(ids, 0);
+    public void reconcile(Set<Long> ids) throws IOException {
+        reconcile(ids, 0);
     }
 
-    private synchronized void settle(Set<Long> ids, long servingFrom) throws IOException {
+    private synchronized void reconcile(Set<Long> ids, long servingFrom) throws IOException {
         for (long id : Set.copyOf(databases.keySet())) {
             if (!ids.contains(id)) {
                 remove(id);
@@ -193,9 +193,9 @@ public final class SqlDatabases implements AutoCloseable {
         if (servingFrom == 0) {
             delete(each -> each == id); // the log is creating it again, and will deliver all its commit groups
         }
-        SqlDatabase opened = new SqlDatabase(file(id), id, passed, surroundings, quota);
+        SqlDatabase opened = new SqlDatabase(file(id), id, dispatched, environment, quota);
         if (servingFrom > 0) {
-            opened.look();
+            opened.loadPosition();
         }
         opened.serveFrom(servingFrom);
         if (leadingTerm != 0) {
@@ -233,7 +233,7 @@ public final class SqlDatabases implements AutoCloseable {
     /**
      * Returns the path at which to stage a snapshot of a database. A leftover file there is deleted at the next start.
      */
-    public Path coming(long id) throws IOException {
+    public Path stagingPath(long id) throws IOException {
         dropped.await(id);
         makeDirectory();
         return DatabaseFiles.sibling(file(id), COPY);
@@ -255,10 +255,10 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /** Returns the ids of the databases that need a snapshot because they are corrupt, incomplete or diverged. */
-    public Set<Long> needingCopies() {
+    public Set<Long> needingSnapshots() {
         Set<Long> ids = new TreeSet<>();
         databases.forEach((id, database) -> {
-            if (database.needsCopy()) {
+            if (database.needsSnapshot()) {
                 ids.add(id);
             }
         });
@@ -266,10 +266,10 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /** Returns the ids of the databases that are paused because the disk is full or after an error. */
-    public Set<Long> lackingRoom() {
+    public Set<Long> paused() {
         Set<Long> ids = new TreeSet<>();
         databases.forEach((id, database) -> {
-            if (database.lacksRoom()) {
+            if (database.isPaused()) {
                 ids.add(id);
             }
         });
@@ -279,7 +279,7 @@ public final class SqlDatabases implements AutoCloseable {
     /**
      * Reopens a paused database and applies its buffered commit groups. Must not be called on the Raft apply thread.
      */
-    public void takeUp(long id) throws IOException {
+    public void resume(long id) throws IOException {
         renew(id, null, 0, null);
     }
 
@@ -299,33 +299,33 @@ public final class SqlDatabases implements AutoCloseable {
      * Reopens a database that had stopped at {@code difference}, after the majority agreed with this member and not
      * with the leader. Needs no snapshot.
      */
-    public void goOn(long id, ResultDifference difference) throws IOException {
+    public void resumeOverrulingLeader(long id, ResultDifference difference) throws IOException {
         renew(id, null, 0, difference);
     }
 
     private void renew(long id, @Nullable Path copy, long copyIndex, @Nullable ResultDifference overruled)
             throws IOException {
         SqlDatabase old = databases.get(id);
-        if (old == null || !old.needsCopy() && !old.lacksRoom()) {
+        if (old == null || !old.needsSnapshot() && !old.isPaused()) {
             return; // dropped meanwhile, or repaired by a full snapshot
         }
-        requireRest(old, copyIndex);
-        old.makeRoom();
+        requireBacklogComplete(old, copyIndex);
+        old.closeForReplacement();
         if (copy != null) {
             DatabaseFiles.replace(copy, file(id));
         }
-        SqlDatabase renewed = new SqlDatabase(file(id), id, passed, surroundings, quota);
+        SqlDatabase renewed = new SqlDatabase(file(id), id, dispatched, environment, quota);
         renewed.overrule(overruled);
-        renewed.look();
+        renewed.loadPosition();
         boolean taken = false;
         renewing(renewed);
         try {
-            giveAhead(old, renewed);
-            taken = takePlace(id, old, copyIndex, renewed);
+            transferMostBacklog(old, renewed);
+            taken = switchTo(id, old, copyIndex, renewed);
         } finally {
             renewing = null;
             if (!taken) {
-                old.undone().letGo(); // the groups given to the replacement are lost, so a snapshot must cover all
+                old.unapplied().discard(); // the groups given to the replacement are lost, so a snapshot must cover all
                 renewed.close();
             }
         }
@@ -334,7 +334,7 @@ public final class SqlDatabases implements AutoCloseable {
     private void renewing(SqlDatabase renewed) {
         renewing = renewed;
         if (closing) {
-            renewed.leave();
+            renewed.beginShutdown();
         }
         if (stopped) {
             renewed.stop();
@@ -345,29 +345,29 @@ public final class SqlDatabases implements AutoCloseable {
      * Transfers most of the backlog to the replacement without the lock. That may take long, and must not block the
      * Raft apply thread.
      */
-    private void giveAhead(SqlDatabase old, SqlDatabase renewed) throws IOException {
-        long bytesMax = AHEAD_TIMES * old.undone().bytes();
+    private void transferMostBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
+        long bytesMax = AHEAD_TIMES * old.unapplied().bytes();
         long given = 0;
-        while (given < bytesMax && old.undone().bytes() > AT_ONCE_BYTES) {
-            given += give(old, renewed);
+        while (given < bytesMax && old.unapplied().bytes() > AT_ONCE_BYTES) {
+            given += transferBacklog(old, renewed);
         }
     }
 
     /** Transfers one batch of the backlog to the replacement. Returns its size in bytes, or 0 if nothing is left. */
-    private long give(SqlDatabase old, SqlDatabase renewed) throws IOException {
+    private long transferBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
         if (closing) {
             throw new IOException("this member is shutting down");
         }
         long bytes = 0;
-        for (UndoneRounds.Given each : old.undone().take()) {
+        for (UnappliedCommitGroups.Entry each : old.unapplied().take()) {
             renewed.apply(each.round(), each.bytes(), each.index(), each.term());
             bytes += each.bytes();
         }
         return bytes;
     }
 
-    private static void requireRest(SqlDatabase old, long copyIndex) throws IOException {
-        if (old.undone().letGoIndex() > copyIndex) {
+    private static void requireBacklogComplete(SqlDatabase old, long copyIndex) throws IOException {
+        if (old.unapplied().discardedIndex() > copyIndex) {
             throw new IOException(
                     "too many writes arrived to buffer while the database was unavailable; a newer snapshot is needed");
         }
@@ -377,17 +377,17 @@ public final class SqlDatabases implements AutoCloseable {
      * Transfers the rest of the backlog and switches to the replacement, under the lock so that no commit group is
      * missed. Returns false if the old instance is no longer registered.
      */
-    private synchronized boolean takePlace(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
+    private synchronized boolean switchTo(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
             throws IOException {
         if (databases.get(id) != old) {
             return false;
         }
-        requireRest(old, copyIndex); // check again: more entries arrived while it was closing
+        requireBacklogComplete(old, copyIndex); // check again: more entries arrived while it was closing
         long given = 1;
         while (given > 0) {
-            given = give(old, renewed);
+            given = transferBacklog(old, renewed);
         }
-        renewed.serveFrom(passed.get());
+        renewed.serveFrom(dispatched.get());
         if (leadingTerm != 0) {
             renewed.leadershipGained(leadingTerm);
         }
@@ -414,7 +414,7 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     private Path file(long id) {
-        return DatabaseFiles.numbered(directory, id);
+        return DatabaseFiles.sqlFile(directory, id);
     }
 
     /**
@@ -422,7 +422,7 @@ public final class SqlDatabases implements AutoCloseable {
      *
      * @param bytes the approximate heap size of the group while it is queued
      */
-    public synchronized void apply(SqlRound round, long bytes, long index, long term) {
+    public synchronized void apply(CommitGroup round, long bytes, long index, long term) {
         SqlDatabase database = databases.get(round.database());
         if (database != null) {
             database.apply(round, bytes, index, term);
@@ -430,8 +430,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /** Records that all commit groups up to log index {@code index} have been passed to {@link #apply}. */
-    public void passed(long index) {
-        passed.set(index);
+    public void dispatched(long index) {
+        dispatched.set(index);
     }
 
     /** Reports that this member is the leader in {@code term}. All earlier entries must have been dispatched. */
@@ -451,11 +451,11 @@ public final class SqlDatabases implements AutoCloseable {
      * member is shutting down.
      */
     public void awaitDone(long index) {
-        long reached = Math.min(index, passed.get()); // Raft's internal entries are never dispatched here
+        long reached = Math.min(index, dispatched.get()); // Raft's internal entries are never dispatched here
         for (SqlDatabase database : databases.values()) {
             boolean done = false;
             while (!done && !closing) {
-                done = database.awaitDone(reached, System.nanoTime() + LOOK_NANOS);
+                done = database.awaitDone(reached, System.nanoTime() + POLL_NANOS);
             }
         }
     }
@@ -466,7 +466,7 @@ public final class SqlDatabases implements AutoCloseable {
      */
     public void closing() {
         closing = true;
-        known().forEach(SqlDatabase::leave);
+        known().forEach(SqlDatabase::beginShutdown);
     }
 
     /**
@@ -475,7 +475,7 @@ public final class SqlDatabases implements AutoCloseable {
      * @return the log index up to which no database needs the log
      */
     public long persist() throws IOException {
-        long durable = passed.get();
+        long durable = dispatched.get();
         for (SqlDatabase database : databases.values()) {
             durable = Math.min(durable, database.persist());
         }
@@ -494,7 +494,7 @@ public final class SqlDatabases implements AutoCloseable {
      * stopped applying.
      */
     public void finish() {
-        awaitDone(passed.get());
+        awaitDone(dispatched.get());
         close();
     }
 

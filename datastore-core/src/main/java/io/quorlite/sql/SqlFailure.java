@@ -69,7 +69,7 @@ public final class SqlFailure extends Exception {
         return new SqlFailure(Kind.CONFLICT, message);
     }
 
-    static SqlFailure notLeading() {
+    static SqlFailure leaderChanged() {
         return conflict("the leader changed; retry the transaction");
     }
 
@@ -80,7 +80,7 @@ public final class SqlFailure extends Exception {
                         + " may have been committed, or may still be committed later");
     }
 
-    static SqlFailure closedHere() {
+    static SqlFailure databaseClosed() {
         return new SqlFailure(Kind.UNAVAILABLE, "the database was closed on this member");
     }
 

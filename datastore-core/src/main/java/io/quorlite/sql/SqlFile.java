@@ -2,8 +2,8 @@ package io.quorlite.sql;
 
 import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.DatabaseCopies;
-import io.quorlite.sqlite.Pace;
 import io.quorlite.sqlite.StorageException;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,16 +30,16 @@ public final class SqlFile {
      * @return the number of commit groups that it has applied
      * @throws io.quorlite.sqlite.CorruptDatabaseException if the file is corrupt or is not a Quorlite database
      */
-    public static long verify(Path file, Pace pace) throws IOException {
+    public static long verify(Path file, Throttle pace) throws IOException {
         return LargeStack.call(() -> verifyHere(file, pace));
     }
 
-    private static long verifyHere(Path file, Pace pace) {
-        Circumstances circumstances = new Circumstances();
-        circumstances.ofQuery(0, SeededNumbers.ofQuery(0, 0));
+    private static long verifyHere(Path file, Throttle pace) {
+        DeterministicContext circumstances = new DeterministicContext();
+        circumstances.setForQuery(0, SeededRandom.ofQuery(0, 0));
         try (Connection connection = DatabaseCopies.open(file, pace);
                 SqlFunctions functions = SqlFunctions.on(connection, circumstances)) {
-            long rounds = new RoundTable(connection).read().sequence();
+            long rounds = new CommitGroupTable(connection).read().sequence();
             try (Statement statement = connection.createStatement()) {
                 // Skip users' CHECK constraints: existing rows may violate them without the file being corrupt.
                 statement.execute("PRAGMA ignore_check_constraints = ON");
@@ -64,10 +64,10 @@ public final class SqlFile {
     private static long detachHere(Path copy) throws IOException {
         long rounds;
         try (Connection connection = DatabaseCopies.openForChange(copy)) {
-            RoundTable table = new RoundTable(connection);
-            RoundPosition position = table.read();
+            CommitGroupTable table = new CommitGroupTable(connection);
+            CommitGroupPosition position = table.read();
             rounds = position.sequence();
-            table.write(new RoundPosition(rounds, position.hash(), 0, 0));
+            table.write(new CommitGroupPosition(rounds, position.hash(), 0, 0));
             try (Statement statement = connection.createStatement()) {
                 statement.executeUpdate("PRAGMA incremental_vacuum");
             }

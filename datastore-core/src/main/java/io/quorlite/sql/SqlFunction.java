@@ -16,7 +16,7 @@ final class SqlFunction extends Function {
          *
          * @return null, or a {@link Long}, {@link Double}, {@link String} or {@code byte[]}
          */
-        @Nullable Object answer(SqlFunction call) throws SQLException, SqlFailure;
+        @Nullable Object evaluate(SqlFunction call) throws SQLException, SqlFailure;
     }
 
     private static final int INTEGER = 1;
@@ -34,7 +34,7 @@ final class SqlFunction extends Function {
     protected void xFunc() throws SQLException {
         Object answer;
         try {
-            answer = body.answer(this);
+            answer = body.evaluate(this);
         } catch (SqlFailure refused) {
             error(refused.getMessage());
             return;

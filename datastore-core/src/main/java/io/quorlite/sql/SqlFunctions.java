@@ -30,11 +30,11 @@ final class SqlFunctions implements AutoCloseable {
      */
     private static final int ALL_ENCODINGS = 1;
 
-    private final Circumstances circumstances;
+    private final DeterministicContext context;
     private final PlainSqlite sqlite;
 
-    private SqlFunctions(Circumstances circumstances, PlainSqlite sqlite) {
-        this.circumstances = circumstances;
+    private SqlFunctions(DeterministicContext context, PlainSqlite sqlite) {
+        this.context = context;
         this.sqlite = sqlite;
     }
 
@@ -42,23 +42,23 @@ final class SqlFunctions implements AutoCloseable {
      * Registers the functions on {@code connection}. The caller must close the returned object once the connection is
      * no longer used.
      */
-    static SqlFunctions on(Connection connection, Circumstances circumstances) throws SQLException {
+    static SqlFunctions on(Connection connection, DeterministicContext circumstances) throws SQLException {
         SqlFunctions functions = new SqlFunctions(circumstances, new PlainSqlite());
-        functions.addChance(connection);
+        functions.addRandom(connection);
         functions.addTime(connection);
         functions.addMath(connection);
         functions.addExtensions(connection);
         return functions;
     }
 
-    private void addChance(Connection connection) throws SQLException {
+    private void addRandom(Connection connection) throws SQLException {
         add(connection, "random", 0, PLAIN, call -> random());
         add(connection, "randomblob", 1, PLAIN, call -> blob(call.number(0)));
         add(connection, "uuid", 0, PLAIN, call -> uuid());
     }
 
     private void addTime(Connection connection) throws SQLException {
-        TimeFunctions times = new TimeFunctions(circumstances, sqlite);
+        TimeFunctions times = new TimeFunctions(context, sqlite);
         for (TimeFunction function : TimeFunction.values()) {
             // Indexes and generated columns accept only deterministic functions. TimeFunctions rejects 'now' in them
             // instead.
@@ -68,7 +68,7 @@ final class SqlFunctions implements AutoCloseable {
                     function.sqlName(),
                     arguments,
                     Function.FLAG_DETERMINISTIC,
-                    call -> times.answer(function, call.arguments()));
+                    call -> times.evaluate(function, call.arguments()));
         }
         add(connection, "current_date", 0, PLAIN, call -> times.current(TimeFunction.DATE));
         add(connection, "current_time", 0, PLAIN, call -> times.current(TimeFunction.TIME));
@@ -81,7 +81,7 @@ final class SqlFunctions implements AutoCloseable {
             Function.create(
                     connection,
                     kind.name().toLowerCase(Locale.ROOT),
-                    new OrderStatistic(kind, sqlite, circumstances),
+                    new OrderStatistic(kind, sqlite, context),
                     1,
                     ALL_ENCODINGS);
         }
@@ -111,8 +111,8 @@ final class SqlFunctions implements AutoCloseable {
             throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, SqliteError.TOO_BIG);
         }
         long heapBytes = COPIES * (repeats ? bytes * count : bytes + added);
-        circumstances.charge(heapBytes);
-        circumstances.release(heapBytes); // garbage as soon as SQLite has its copy
+        context.charge(heapBytes);
+        context.release(heapBytes); // garbage as soon as SQLite has its copy
         if (repeats) {
             return value.isEmpty()
                     ? ""
@@ -148,7 +148,7 @@ final class SqlFunctions implements AutoCloseable {
      * built-in does the same.
      */
     private Long random() {
-        long drawn = circumstances.numbers().next();
+        long drawn = context.numbers().next();
         return drawn < 0 ? -(drawn & Long.MAX_VALUE) : drawn;
     }
 
@@ -159,7 +159,7 @@ final class SqlFunctions implements AutoCloseable {
         byte[] blob = new byte[(int) Math.max(1, wanted)];
         long drawn = 0;
         for (int i = 0; i < blob.length; i++) {
-            drawn = i % Long.BYTES == 0 ? circumstances.numbers().next() : drawn >>> Byte.SIZE;
+            drawn = i % Long.BYTES == 0 ? context.numbers().next() : drawn >>> Byte.SIZE;
             blob[i] = (byte) drawn;
         }
         return blob;
@@ -167,8 +167,8 @@ final class SqlFunctions implements AutoCloseable {
 
     /** Returns a random (version 4) UUID. */
     private String uuid() {
-        long high = circumstances.numbers().next() & 0xffffffffffff0fffL | 0x4000L;
-        long low = circumstances.numbers().next() & 0x3fffffffffffffffL | 0x8000000000000000L;
+        long high = context.numbers().next() & 0xffffffffffff0fffL | 0x4000L;
+        long low = context.numbers().next() & 0x3fffffffffffffffL | 0x8000000000000000L;
         return new UUID(high, low).toString();
     }
 
@@ -181,7 +181,7 @@ final class SqlFunctions implements AutoCloseable {
             return number.doubleValue();
         }
         return argument instanceof String text
-                ? (Double) sqlite.ask("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0.0)", text)
+                ? (Double) sqlite.queryValue("SELECT iif(radians(?1) IS NULL, NULL, ?1 + 0.0)", text)
                 : null;
     }
 

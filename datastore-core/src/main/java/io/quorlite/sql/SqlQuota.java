@@ -59,15 +59,15 @@ public final class SqlQuota {
      * Returns the limit for all temporary files together: the lesser of the quota and the free disk space, but at least
      * 16 MiB.
      */
-    long tempBytesMax(LogRoom room) {
+    long tempBytesMax(ApplySpace room) {
         long quota = bytes;
         return Math.max(
                 TEMP_BYTES_MIN,
                 Math.min(quota == 0 ? TEMP_BYTES_MAX : quota, Math.min(TEMP_BYTES_MAX, room.freeBytes())));
     }
 
-    WriteRefusal refusal() {
-        return new WriteRefusal(
+    WriteRejection refusal() {
+        return new WriteRejection(
                 "the SQL databases have reached their quota of " + bytes
                         + " bytes; delete rows to free space within a database, then run VACUUM to release it to"
                         + " the other databases, or raise storage.sqlQuotaBytes on each node",

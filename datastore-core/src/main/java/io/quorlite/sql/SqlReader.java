@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.LargeStack;
@@ -20,51 +20,52 @@ import org.sqlite.core.CoreStatement;
 /**
  * A read-only connection to a database, used by one client at a time. Not thread-safe, except for {@link #interrupt}.
  */
-final class SqlReader implements Transcript.Answering, AutoCloseable {
+final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCloseable {
     /** The size of a result's first page. Most results are smaller, and so release their connection at once. */
     private static final long FIRST_BYTES = 1 << 20;
 
     private final SQLiteConnection connection;
-    private final Circumstances circumstances = new Circumstances();
+    private final DeterministicContext context = new DeterministicContext();
     private final SqlFunctions functions;
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
-    private final RoundTable position;
+    private final CommitGroupTable position;
     private final StackGuard stack;
     private final StatementLimits limits;
     private final PreparedStatement begin;
     private final PreparedStatement rollback;
     private boolean begun;
-    private long state = Changes.UNKNOWN; // the data version of the open read transaction, if it can be reused
+    private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
     private long seed;
-    private Memory memory = new Memory(0, 0);
+    private SessionState memory = new SessionState(0, 0);
     private boolean running; // guarded by circumstances
-    private volatile boolean unwanted; // interrupt requested for the running query; written under the same lock
+    private volatile boolean
+            interruptRequested; // interrupt requested for the running query; written under the same lock
 
     SqlReader(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
-        SqlWriter.settle(connection);
-        functions = SqlFunctions.on(connection, circumstances);
+        SqlWriter.configure(connection);
+        functions = SqlFunctions.on(connection, context);
         // The client's writes ran on the write connection, so these functions must return the session's values.
         Function.create(connection, "last_insert_rowid", new SqlFunction(call -> memory.lastRowid()), 0, 0);
         Function.create(connection, "changes", new SqlFunction(call -> memory.changes()), 0, 0);
-        OwnNames.hide(connection);
+        ReservedNames.createViews(connection);
         // Cancel with a progress handler, because sqlite3_interrupt would also abort the client's other open cursors.
-        ProgressHandler.setHandler(connection, SqlWriter.INSTRUCTIONS_BETWEEN_LOOKS, new ProgressHandler() {
+        ProgressHandler.setHandler(connection, SqlWriter.PROGRESS_INSTRUCTIONS, new ProgressHandler() {
             @Override
             protected int progress() {
-                return unwanted ? 1 : 0;
+                return interruptRequested ? 1 : 0;
             }
         });
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
-        position = new RoundTable(connection);
+        position = new CommitGroupTable(connection);
         stack = new StackGuard(connection);
         limits = new StatementLimits(connection);
-        circumstances.limitBy(limits);
+        context.setLimits(limits);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }
@@ -75,7 +76,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
-        return classifier.isKnown(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
+        return classifier.isCached(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
     }
 
     /** Classifies a statement under the resource limits, because preparing it can take a lot of memory. */
@@ -109,7 +110,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * @param transactionSeed the seed of all random values in its transaction
      * @param remembered its values of {@code last_insert_rowid()} and {@code changes()}
      */
-    void lendTo(long transactionSeed, Memory remembered) {
+    void lendTo(long transactionSeed, SessionState remembered) {
         seed = transactionSeed;
         memory = remembered;
     }
@@ -118,13 +119,15 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
      * Starts a read transaction on the latest committed state. Reuses the open one if nothing has changed, because
      * starting a transaction costs several times as much as looking up a row.
      */
-    void see(Changes changes) throws SqlFailure {
-        if (state != Changes.UNKNOWN && state == changes.state() && (stack.isCurrent() || LargeStack.isCurrent())) {
+    void beginRead(ChangeCounter changes) throws SqlFailure {
+        if (state != ChangeCounter.UNKNOWN
+                && state == changes.dataVersion()
+                && (stack.isCurrent() || LargeStack.isCurrent())) {
             return;
         }
         end();
-        long stateBefore = changes.state();
-        long schemaBefore = changes.schema();
+        long stateBefore = changes.dataVersion();
+        long schemaBefore = changes.schemaVersion();
         try {
             step(begin);
             begun = true;
@@ -137,8 +140,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
-        state = changes.state() == stateBefore ? stateBefore : Changes.UNKNOWN;
-        statements.see(changes.schema() == schemaBefore ? schemaBefore : Changes.UNKNOWN);
+        state = changes.dataVersion() == stateBefore ? stateBefore : ChangeCounter.UNKNOWN;
+        statements.setSchemaVersion(changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN);
     }
 
     /** Returns the sequence number of the last commit group visible in the current read transaction. */
@@ -147,14 +150,14 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /** Ends the read transaction, unless it is still current and the next client can reuse it. */
-    void leave(Changes changes) throws SqlFailure {
-        if (state == Changes.UNKNOWN || state != changes.state()) {
+    void endReadIfOutdated(ChangeCounter changes) throws SqlFailure {
+        if (state == ChangeCounter.UNKNOWN || state != changes.dataVersion()) {
             end();
         }
     }
 
     private void end() throws SqlFailure {
-        state = Changes.UNKNOWN;
+        state = ChangeCounter.UNKNOWN;
         if (!begun) {
             return;
         }
@@ -163,7 +166,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
             step(rollback);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
-            if (error.isMachines()) { // any other error means that no transaction was open
+            if (error.isMachineSpecific()) { // any other error means that no transaction was open
                 throw error.failure();
             }
         }
@@ -201,7 +204,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
         statements.requireParameters(traits, parameters);
-        SeededNumbers numbers = SeededNumbers.ofQuery(seed, ordinal);
+        SeededRandom numbers = SeededRandom.ofQuery(seed, ordinal);
         Optional<PreparedStatements.Open> query = run(
                 traits,
                 nowMillis,
@@ -221,8 +224,8 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     /** Runs a step of a query under the resource limits. Another thread may {@link #interrupt} it. */
-    <T> T run(StatementTraits traits, long nowMillis, SeededNumbers numbers, Query<T> query) throws SqlFailure {
-        circumstances.ofQuery(nowMillis, numbers);
+    <T> T run(StatementTraits traits, long nowMillis, SeededRandom numbers, Query<T> query) throws SqlFailure {
+        context.setForQuery(nowMillis, numbers);
         setRunning(true);
         try {
             limits.begin(traits.valueBytesMax());
@@ -234,7 +237,7 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
         } catch (SessionMemory.LimitException e) {
             throw e.failure();
         } catch (SQLException e) {
-            state = Changes.UNKNOWN; // SQLite may have ended the transaction
+            state = ChangeCounter.UNKNOWN; // SQLite may have ended the transaction
             throw failure(SqliteError.of(e));
         } finally {
             setRunning(false);
@@ -256,15 +259,15 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
             throws SqlFailure {
         statements.requireParameters(traits, parameters);
         if (traits.role() == StatementTraits.Role.SAVEPOINT) {
-            state = Changes.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
+            state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
-        Answers.Kept answers = new Answers.Kept(limits.account());
-        run(traits, nowMillis, SeededNumbers.ofQuery(seed, ordinal), () -> {
+        RowSink.Buffer answers = new RowSink.Buffer(limits.account());
+        run(traits, nowMillis, SeededRandom.ofQuery(seed, ordinal), () -> {
             statements.run(traits.sql(), parameters, answers);
             return true;
         });
         if (answers.isTooLarge()) {
-            throw Answers.Kept.tooLarge();
+            throw RowSink.Buffer.tooLarge();
         }
         return new SqlResult(answers.rows(), 0, memory.lastRowid());
     }
@@ -275,16 +278,16 @@ final class SqlReader implements Transcript.Answering, AutoCloseable {
     }
 
     private void setRunning(boolean now) {
-        synchronized (circumstances) {
+        synchronized (context) {
             running = now;
-            unwanted = false;
+            interruptRequested = false;
         }
     }
 
     /** Interrupts the running query, if any, without affecting other open cursors. May be called from any thread. */
     void interrupt() {
-        synchronized (circumstances) {
-            unwanted = running;
+        synchronized (context) {
+            interruptRequested = running;
         }
     }
 

@@ -24,19 +24,19 @@ import org.slf4j.LoggerFactory;
  */
 final class SqlReaders implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlReaders.class);
-    private static final int KEPT = 4;
+    private static final int IDLE_MAX = 4;
     private static final int MAX = 64;
     private static final int LARGE_MAX = MAX / 2;
     private static final long WAIT_SECONDS_MAX = 10;
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SqliteDatabase<SqlReader> database;
     private final LongSupplier tempBytesMax;
-    private final Changes changes = new Changes();
+    private final ChangeCounter changes = new ChangeCounter();
     private final Semaphore free = new Semaphore(MAX, true);
     private final Semaphore large = new Semaphore(LARGE_MAX);
-    private final ArrayDeque<ReadConnection<SqlReader>> kept = new ArrayDeque<>(); // also guards the fields below
-    private final Set<ReadConnection<SqlReader>> lent = new HashSet<>();
+    private final ArrayDeque<ReadConnection<SqlReader>> idle = new ArrayDeque<>(); // also guards the fields below
+    private final Set<ReadConnection<SqlReader>> borrowed = new HashSet<>();
     private boolean closed;
 
     /**
@@ -57,8 +57,8 @@ final class SqlReaders implements AutoCloseable {
     void changing(boolean ofSchema) {
         changes.begun(ofSchema);
         List<ReadConnection<SqlReader>> broken = new ArrayList<>();
-        synchronized (kept) {
-            kept.removeIf(connection -> !leaves(connection) && broken.add(connection));
+        synchronized (idle) {
+            idle.removeIf(connection -> !endOutdatedRead(connection) && broken.add(connection));
         }
         broken.forEach(SqlReaders::close);
     }
@@ -70,18 +70,18 @@ final class SqlReaders implements AutoCloseable {
 
     /**
      * Borrows a connection with a read transaction on the latest committed state. The caller must return it with
-     * {@link #giveBack}.
+     * {@link #release}.
      */
-    ReadConnection<SqlReader> take() throws SqlFailure {
+    ReadConnection<SqlReader> borrow() throws SqlFailure {
         ReadConnection<SqlReader> taken = lend();
         boolean sees = false;
         try {
-            taken.reader().see(changes);
+            taken.reader().beginRead(changes);
             sees = true;
             return taken;
         } finally {
             if (!sees) {
-                giveBack(taken, false);
+                release(taken, false);
             }
         }
     }
@@ -96,14 +96,14 @@ final class SqlReaders implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw SqlFailure.cancelled();
         }
-        synchronized (kept) {
+        synchronized (idle) {
             if (closed) {
                 free.release();
-                throw SqlFailure.closedHere();
+                throw SqlFailure.databaseClosed();
             }
-            ReadConnection<SqlReader> taken = kept.pollFirst();
+            ReadConnection<SqlReader> taken = idle.pollFirst();
             if (taken != null) {
-                lent.add(taken);
+                borrowed.add(taken);
                 return taken;
             }
         }
@@ -121,8 +121,8 @@ final class SqlReaders implements AutoCloseable {
             }
         }
         opened.reader().limits().limitTempFiles(tempBytesMax);
-        synchronized (kept) {
-            lent.add(opened);
+        synchronized (idle) {
+            borrowed.add(opened);
         }
         return opened;
     }
@@ -130,7 +130,7 @@ final class SqlReaders implements AutoCloseable {
     /**
      * Lets a client keep a connection while it streams a large result.
      *
-     * @return a task that returns the connection; run it exactly once, instead of {@link #giveBack}
+     * @return a task that returns the connection; run it exactly once, instead of {@link #release}
      * @throws SqlFailure if too many large results are already being streamed
      */
     Runnable keep(ReadConnection<SqlReader> connection) throws SqlFailure {
@@ -140,24 +140,24 @@ final class SqlReaders implements AutoCloseable {
         }
         return () -> {
             large.release();
-            giveBack(connection);
+            release(connection);
         };
     }
 
-    void giveBack(ReadConnection<SqlReader> connection) {
-        giveBack(connection, leaves(connection));
+    void release(ReadConnection<SqlReader> connection) {
+        release(connection, endOutdatedRead(connection));
     }
 
-    private void giveBack(ReadConnection<SqlReader> connection, boolean usable) {
+    private void release(ReadConnection<SqlReader> connection, boolean usable) {
         boolean surplus;
-        synchronized (kept) {
-            lent.remove(connection);
-            surplus = !usable || closed || kept.size() >= KEPT;
+        synchronized (idle) {
+            borrowed.remove(connection);
+            surplus = !usable || closed || idle.size() >= IDLE_MAX;
             surplus |= !surplus
                     // check again: a commit that began meanwhile only visited the idle connections
-                    && !leaves(connection);
+                    && !endOutdatedRead(connection);
             if (!surplus) {
-                kept.addFirst(connection); // LIFO, because its page cache is warm
+                idle.addFirst(connection); // LIFO, because its page cache is warm
             }
         }
         try {
@@ -170,9 +170,9 @@ final class SqlReaders implements AutoCloseable {
     }
 
     /** Ends the connection's read transaction if it is outdated. Returns false if the connection is broken. */
-    private boolean leaves(ReadConnection<SqlReader> connection) {
+    private boolean endOutdatedRead(ReadConnection<SqlReader> connection) {
         try {
-            connection.reader().leave(changes);
+            connection.reader().endReadIfOutdated(changes);
             return true;
         } catch (SqlFailure e) {
             return false;
@@ -199,10 +199,10 @@ final class SqlReaders implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (kept) {
+        synchronized (idle) {
             closed = true;
-            kept.forEach(SqlReaders::close);
-            kept.clear();
+            idle.forEach(SqlReaders::close);
+            idle.clear();
         }
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         boolean all = false;
@@ -210,7 +210,7 @@ final class SqlReaders implements AutoCloseable {
             interruptLent();
             all = free.tryAcquire(MAX);
             if (!all) {
-                LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+                LockSupport.parkNanos(POLL_NANOS);
             }
         }
         if (all) {
@@ -224,8 +224,8 @@ final class SqlReaders implements AutoCloseable {
     }
 
     private void interruptLent() {
-        synchronized (kept) {
-            lent.forEach(connection -> connection.reader().interrupt());
+        synchronized (idle) {
+            borrowed.forEach(connection -> connection.reader().interrupt());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlRound;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.SqlTransaction;
 import io.quorlite.jdbc.session.LargeStack;
 import io.quorlite.sqlite.Checkpointer;
@@ -40,12 +40,12 @@ final class SqlReplica implements AutoCloseable {
     private final SqliteDatabase<SqlReader> database;
     private final SqlWriter writer;
     private final Checkpointer checkpointer;
-    private volatile RoundPosition position;
+    private volatile CommitGroupPosition position;
     private long changesBefore;
     private long walBefore;
-    private @Nullable OwnRound own;
-    private @Nullable SqlRound sealed;
-    private @Nullable SqliteError refused;
+    private @Nullable OpenCommitGroup openGroup;
+    private @Nullable CommitGroup sealed;
+    private @Nullable SqliteError commitError;
     private long overruledTerm;
     private LongConsumer length = bytes -> {};
 
@@ -68,7 +68,7 @@ final class SqlReplica implements AutoCloseable {
     static SqlReplica open(Path file, long id, Executor threads, Consumer<Throwable> fatal) throws IOException {
         SqliteDatabase<SqlReader> database = SqliteDatabase.open(file, new SqlTables(), 0, CACHES);
         try {
-            SqlWriter.sortBeside(file, database.writer());
+            SqlWriter.setTempDirectory(file, database.writer());
             return new SqlReplica(id, database, new SqlWriter(database.writer()), threads, fatal);
         } catch (SQLException e) {
             database.close();
@@ -81,13 +81,13 @@ final class SqlReplica implements AutoCloseable {
      *
      * @param told called with the total bytes of all pages: now, and after each commit before clients are notified
      */
-    void tellLength(LongConsumer told) throws SQLException {
+    void setSizeListener(LongConsumer told) throws SQLException {
         length = told;
         told.accept(writer.bytes());
     }
 
     /** Returns the applied position, which excludes this member's uncommitted commit group. */
-    RoundPosition position() {
+    CommitGroupPosition position() {
         return position;
     }
 
@@ -100,11 +100,11 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /** Returns the commit group that this member is building or has proposed, or null if there is none. */
-    @Nullable OwnRound own() {
-        return own;
+    @Nullable OpenCommitGroup openGroup() {
+        return openGroup;
     }
 
-    OwnRound begin(long timeMillis) throws SQLException {
+    OpenCommitGroup begin(long timeMillis) throws SQLException {
         return begin(timeMillis, false);
     }
 
@@ -113,36 +113,36 @@ final class SqlReplica implements AutoCloseable {
      *
      * @param withoutKeys whether foreign keys are not enforced in it
      */
-    OwnRound begin(long timeMillis, boolean withoutKeys) throws SQLException {
-        if (own != null) {
+    OpenCommitGroup begin(long timeMillis, boolean withoutKeys) throws SQLException {
+        if (openGroup != null) {
             throw new IllegalStateException("a commit group is already open");
         }
-        OwnRound begun = OwnRound.begin(writer, id, position, timeMillis, withoutKeys);
-        own = begun;
+        OpenCommitGroup begun = OpenCommitGroup.begin(writer, id, position, timeMillis, withoutKeys);
+        openGroup = begun;
         return begun;
     }
 
     /** Rolls back this member's uncommitted commit group, if there is one. */
     void undo() {
-        if (own != null) {
-            own = null;
+        if (openGroup != null) {
+            openGroup = null;
             sealed = null;
             writer.rollback();
         }
     }
 
     /** Closes this member's commit group to further transactions, and returns the command to propose. */
-    SqlRound seal() {
-        if (own == null) {
+    CommitGroup seal() {
+        if (openGroup == null) {
             throw new IllegalStateException("no commit group is open");
         }
-        SqlRound ended = own.sealed();
+        CommitGroup ended = openGroup.toCommand();
         sealed = ended;
         return ended;
     }
 
     /** The result of applying a committed commit group. */
-    enum Met {
+    enum ApplyResult {
         /** The group was built on a different state, so every member skips it. */
         STALE,
         /** The group is this member's own. */
@@ -152,7 +152,7 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /** Returns whether a commit group was built on this database's current state, and so takes effect. */
-    boolean follows(SqlRound round) {
+    boolean follows(CommitGroup round) {
         return round.sequence() == position.sequence() + 1 && round.baseHash() == position.hash();
     }
 
@@ -161,31 +161,31 @@ final class SqlReplica implements AutoCloseable {
      *
      * @throws DivergedException if the results differ from the leader's; the group is then rolled back
      */
-    Met meet(SqlRound round, long index, long term) throws DivergedException {
+    ApplyResult applyCommitted(CommitGroup round, long index, long term) throws DivergedException {
         return LargeStack.call(() -> apply(round, index, term));
     }
 
-    private Met apply(SqlRound round, long index, long term) throws DivergedException {
-        refused = null;
+    private ApplyResult apply(CommitGroup round, long index, long term) throws DivergedException {
+        commitError = null;
         if (!follows(round)) {
-            return Met.STALE;
+            return ApplyResult.STALE;
         }
         boolean isOwn = sealed != null && sealed.isSame(round);
         if (!isOwn) {
             undo();
             run(round, term);
         }
-        own = null;
+        openGroup = null;
         sealed = null;
-        refused = commit(round, index, term);
-        return isOwn ? Met.OWN : Met.OTHER;
+        commitError = commit(round, index, term);
+        return isOwn ? ApplyResult.OWN : ApplyResult.OTHER;
     }
 
     /**
      * Returns the error with which the last group's commit failed, the same on all members, or null if it succeeded.
      */
-    @Nullable SqliteError refused() {
-        return refused;
+    @Nullable SqliteError commitError() {
+        return commitError;
     }
 
     /**
@@ -196,10 +196,10 @@ final class SqlReplica implements AutoCloseable {
         overruledTerm = term;
     }
 
-    private void run(SqlRound round, long term) throws DivergedException {
+    private void run(CommitGroup round, long term) throws DivergedException {
         long hash = 0;
         boolean roomless = false;
-        writer.setRepeatable(true);
+        writer.setApplyingLog(true);
         try {
             writer.begin(round.withoutKeys());
             List<SqlTransaction> transactions = round.transactions();
@@ -211,22 +211,22 @@ final class SqlReplica implements AutoCloseable {
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             boolean ended = error.isInterrupt() && writer.isEnding();
-            roomless = error.isFull() || error.isInterrupt() && !ended && writer.isDiskSpent();
-            if (error.isMachines() && !ended && !roomless) {
+            roomless = error.isFull() || error.isInterrupt() && !ended && writer.isDiskFull();
+            if (error.isMachineSpecific() && !ended && !roomless) {
                 throw StorageException.of("applying a commit group", e);
             }
             hash = 0; // no result: a constraint failed that had passed on the leader, or the database is closing
         } finally {
-            writer.setRepeatable(false);
+            writer.setApplyingLog(false);
         }
         writer.rollback();
         if (writer.isEnding()) {
-            throw new EndedException();
+            throw new ClosingException();
         }
         if (roomless) {
             var unusedWhereReadersGoOn =
-                    checkpointer.giveBack(); // the rolled-back pages still take space in the WAL file
-            throw new RoomlessException();
+                    checkpointer.truncateWal(); // the rolled-back pages still take space in the WAL file
+            throw new DiskFullException();
         }
         throw new DivergedException(id, new ResultDifference(round.sequence(), term, round.resultHash(), hash));
     }
@@ -235,10 +235,10 @@ final class SqlReplica implements AutoCloseable {
      * Thrown if applying a commit group is interrupted because the database is closing. The group is replayed from the
      * log later.
      */
-    static final class EndedException extends RuntimeException {
+    static final class ClosingException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        EndedException() {
+        ClosingException() {
             super("the database is being closed", null, false, false);
         }
     }
@@ -247,16 +247,16 @@ final class SqlReplica implements AutoCloseable {
      * Thrown if the disk is too full to apply a commit group. The group is rolled back, and can be retried once space
      * is free.
      */
-    static final class RoomlessException extends RuntimeException {
+    static final class DiskFullException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        RoomlessException() {
+        DiskFullException() {
             super("not enough disk space to apply a commit group", null, false, false);
         }
     }
 
-    private @Nullable SqliteError commit(SqlRound round, long index, long term) {
-        RoundPosition reached = position.next(round.resultHash(), index, term);
+    private @Nullable SqliteError commit(CommitGroup round, long index, long term) {
+        CommitGroupPosition reached = position.next(round.resultHash(), index, term);
         SqliteError refused = null;
         try {
             try {
@@ -266,7 +266,7 @@ final class SqlReplica implements AutoCloseable {
                 length.accept(bytes);
             } catch (SQLException e) {
                 refused = SqliteError.of(e);
-                if (refused.isMachines()) {
+                if (refused.isMachineSpecific()) {
                     throw e;
                 }
                 reached = skip(round, refused, index, term);
@@ -300,11 +300,12 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /** Records only the error of a commit that fails on every member, because of a deferred constraint or a virtual table that cannot write. */
-    private RoundPosition skip(SqlRound round, SqliteError refused, long index, long term) throws SQLException {
+    private CommitGroupPosition skip(CommitGroup round, SqliteError refused, long index, long term)
+            throws SQLException {
         writer.rollback();
         ResultHash hash = new ResultHash(round.baseHash());
         hash.ended(refused.code(), 0);
-        RoundPosition reached = position.next(hash.value(), index, term);
+        CommitGroupPosition reached = position.next(hash.value(), index, term);
         writer.begin();
         writer.write(reached);
         writer.commit();

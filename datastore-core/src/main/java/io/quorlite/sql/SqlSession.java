@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.command.SqlValue;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.SqlTokens;
@@ -33,22 +33,22 @@ final class SqlSession implements AutoCloseable {
     private final LongSupplier seeds;
 
     private SessionMemory.Account account = SessionMemory.unlimited();
-    private final ClientPace pace = new ClientPace();
-    private Memory memory = new Memory(0, 0);
-    private @Nullable Transcript transcript; // null outside a transaction
+    private final ClientHistory history = new ClientHistory();
+    private SessionState memory = new SessionState(0, 0);
+    private @Nullable TransactionTranscript transcript; // null outside a transaction
     private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
-    private long readSequence = Turn.NOWHERE;
+    private long readSequence = ScheduledTransaction.NO_SEQUENCE;
     private boolean readOnly;
-    private boolean withoutKeys;
+    private boolean foreignKeysOff;
     private boolean whole;
     private String chargedSql = ""; // a batch holds its SQL string once
     private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
     private final List<UnreadRows> unread = new ArrayList<>(); // open cursors on the snapshot
     private int queries; // counts read-only queries, so that each gets different random numbers
-    private final EndableWait waits = new EndableWait();
-    private final Object asking = new Object();
-    private @Nullable SqlReader asked; // the reader that cancel() interrupts; guarded by asking
-    private volatile @Nullable Turn turn;
+    private final CancellableWait waits = new CancellableWait();
+    private final Object cancelLock = new Object();
+    private @Nullable SqlReader activeReader; // the reader that cancel() interrupts; guarded by asking
+    private volatile @Nullable ScheduledTransaction turn;
 
     /**
      * Creates a session.
@@ -90,27 +90,27 @@ final class SqlSession implements AutoCloseable {
     }
 
     /** Sets whether foreign key checks and actions are disabled. Must not be called inside a transaction. */
-    void setWithoutKeys(boolean without) {
-        withoutKeys = without;
+    void setForeignKeysOff(boolean without) {
+        foreignKeysOff = without;
     }
 
     /**
      * Sets whether results are buffered completely instead of streamed, as needed if the transaction ends before the
      * client reads them.
      */
-    void readWhole(boolean atOnce) {
+    void setBufferResults(boolean atOnce) {
         whole = atOnce;
     }
 
     /** Sets whether the client receives the rowids that it inserts in the open transaction. The default is true. */
-    void tellRowids(boolean told) {
+    void setReturnRowids(boolean told) {
         if (transcript != null) {
-            transcript.tellRowids(told);
+            transcript.setReturnRowids(told);
         }
     }
 
-    boolean tellsRowids() {
-        return transcript == null || transcript.tellsRowids();
+    boolean returnsRowids() {
+        return transcript == null || transcript.returnsRowids();
     }
 
     private void requireWritable() throws SqlFailure {
@@ -123,16 +123,16 @@ final class SqlSession implements AutoCloseable {
 
     /** Describes a statement's parameters and columns without running it. */
     Description describe(String sql) throws SqlFailure {
-        Turn writing = turn;
+        ScheduledTransaction writing = turn;
         if (writing != null) {
             return leader.describe(writing, sql);
         }
-        Transcript open = transcript;
+        TransactionTranscript open = transcript;
         if (open != null) {
             return snapshot(open).reader().describe(sql);
         }
         waits.run(barrier::await);
-        ReadConnection<SqlReader> taken = take(new Transcript(0, memory, account));
+        ReadConnection<SqlReader> taken = take(new TransactionTranscript(0, memory, account));
         try {
             return taken.reader().describe(sql);
         } finally {
@@ -182,9 +182,9 @@ final class SqlSession implements AutoCloseable {
     }
 
     private List<SqlResult> run(String sql, String verb, List<List<SqlValue>> parameterSets) throws SqlFailure {
-        Transcript open = transcript;
+        TransactionTranscript open = transcript;
         if (open == null) {
-            return verb.equals("SAVEPOINT") ? beginWith(sql, parameterSets) : single(sql, verb, parameterSets);
+            return verb.equals("SAVEPOINT") ? beginWith(sql, parameterSets) : runAutoCommit(sql, verb, parameterSets);
         }
         if (!readOnly && !SAVEPOINT.contains(verb)) {
             chargeStatement(sql, parameterSets);
@@ -229,15 +229,15 @@ final class SqlSession implements AutoCloseable {
             return results;
         } finally {
             if (!done) {
-                forget();
+                clearTransaction();
             }
         }
     }
 
-    private List<SqlResult> run(Transcript open, String sql, String verb, List<List<SqlValue>> parameterSets)
+    private List<SqlResult> run(TransactionTranscript open, String sql, String verb, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         try {
-            Turn writing = turn;
+            ScheduledTransaction writing = turn;
             if (writing == null && snapshot == null && !readOnly && !mayRead(verb) && !SAVEPOINT.contains(verb)) {
                 writing = write(open); // skip the read snapshot, which a write would not use
             }
@@ -256,12 +256,12 @@ final class SqlSession implements AutoCloseable {
             }
             return leader.execute(writing, sql, parameterSets);
         } catch (SqlFailure failure) {
-            Turn writing = turn;
+            ScheduledTransaction writing = turn;
             if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
                 memory = writing.memory();
-                forget();
+                clearTransaction();
             } else if (endsTransaction(failure)) {
-                forget();
+                clearTransaction();
             }
             throw failure;
         }
@@ -275,7 +275,11 @@ final class SqlSession implements AutoCloseable {
     }
 
     private List<SqlResult> read(
-            Transcript open, SqlReader reader, String sql, StatementTraits traits, List<List<SqlValue>> parameterSets)
+            TransactionTranscript open,
+            SqlReader reader,
+            String sql,
+            StatementTraits traits,
+            List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         return readOnly && !whole && traits.role() == StatementTraits.Role.QUERY
                 ? query(reader, traits, parameterSets)
@@ -283,13 +287,19 @@ final class SqlSession implements AutoCloseable {
     }
 
     private List<SqlResult> ask(
-            Transcript open, SqlReader reader, String sql, StatementTraits traits, List<List<SqlValue>> parameterSets)
+            TransactionTranscript open,
+            SqlReader reader,
+            String sql,
+            StatementTraits traits,
+            List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         for (List<SqlValue> parameters : parameterSets) {
             results.add(open.ask(reader, sql, parameters, millis.getAsLong()));
             if (traits.role() == StatementTraits.Role.SAVEPOINT) {
-                readSequence = Turn.NOWHERE; // forces a replay, so that the write connection has the savepoint too
+                readSequence =
+                        ScheduledTransaction
+                                .NO_SEQUENCE; // forces a replay, so that the write connection has the savepoint too
             }
         }
         return results;
@@ -323,7 +333,7 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    private ReadConnection<SqlReader> snapshot(Transcript open) throws SqlFailure {
+    private ReadConnection<SqlReader> snapshot(TransactionTranscript open) throws SqlFailure {
         ReadConnection<SqlReader> taken = snapshot;
         if (taken == null) {
             waits.run(barrier::await);
@@ -334,8 +344,8 @@ final class SqlSession implements AutoCloseable {
         return taken;
     }
 
-    private ReadConnection<SqlReader> take(Transcript asking) throws SqlFailure {
-        ReadConnection<SqlReader> taken = readers.take();
+    private ReadConnection<SqlReader> take(TransactionTranscript asking) throws SqlFailure {
+        ReadConnection<SqlReader> taken = readers.borrow();
         taken.reader().lendTo(asking.seed(), asking.memory());
         taken.reader().limits().setAccount(account);
         ask(taken.reader());
@@ -344,7 +354,7 @@ final class SqlSession implements AutoCloseable {
 
     private void giveBack(ReadConnection<SqlReader> taken) {
         ask(null);
-        readers.giveBack(taken);
+        readers.release(taken);
     }
 
     /**
@@ -352,9 +362,9 @@ final class SqlSession implements AutoCloseable {
      * reader that another session has since borrowed.
      */
     private @Nullable SqlReader ask(@Nullable SqlReader reader) {
-        synchronized (asking) {
-            SqlReader before = asked;
-            asked = reader;
+        synchronized (cancelLock) {
+            SqlReader before = activeReader;
+            activeReader = reader;
             return before;
         }
     }
@@ -362,18 +372,18 @@ final class SqlSession implements AutoCloseable {
     /**
      * Turns the transaction into a write transaction. Its earlier reads are validated when it acquires the write lock.
      */
-    private Turn write(Transcript open) throws SqlFailure {
+    private ScheduledTransaction write(TransactionTranscript open) throws SqlFailure {
         requireWritable();
-        Turn taken = turn(open);
-        taken.follow(pace);
+        ScheduledTransaction taken = turn(open);
+        taken.follow(history);
         taken.readSequence = readSequence;
         turn = taken;
         endSnapshot();
         return taken;
     }
 
-    private Turn turn(Transcript asking) {
-        Turn taken = leader.turn(asking, withoutKeys);
+    private ScheduledTransaction turn(TransactionTranscript asking) {
+        ScheduledTransaction taken = leader.newTransaction(asking, foreignKeysOff);
         taken.barrier = () -> waits.run(barrier::await);
         return taken;
     }
@@ -388,17 +398,18 @@ final class SqlSession implements AutoCloseable {
         }
     }
 
-    private List<SqlResult> single(String sql, String verb, List<List<SqlValue>> parameterSets) throws SqlFailure {
-        Transcript only = new Transcript(seeds.getAsLong(), memory, account);
+    private List<SqlResult> runAutoCommit(String sql, String verb, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        TransactionTranscript only = new TransactionTranscript(seeds.getAsLong(), memory, account);
         if (mayRead(verb)) {
             waits.run(barrier::await);
-            List<SqlResult> answer = answer(only, sql, parameterSets);
+            List<SqlResult> answer = queryAutoCommit(only, sql, parameterSets);
             if (answer != null) {
                 return answer;
             }
         }
         requireWritable();
-        Turn writing = turn(only);
+        ScheduledTransaction writing = turn(only);
         turn = writing;
         try {
             return leader.executeAndCommit(writing, sql, parameterSets);
@@ -409,8 +420,8 @@ final class SqlSession implements AutoCloseable {
     }
 
     /** Runs a query in auto-commit mode. Returns null if the statement is not a query. */
-    private @Nullable List<SqlResult> answer(Transcript only, String sql, List<List<SqlValue>> parameterSets)
-            throws SqlFailure {
+    private @Nullable List<SqlResult> queryAutoCommit(
+            TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
         ReadConnection<SqlReader> taken = take(only);
         UnreadRows rest = null;
         boolean kept = false;
@@ -453,16 +464,16 @@ final class SqlSession implements AutoCloseable {
         if (transcript != null) {
             throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
         }
-        Transcript open = new Transcript(seeds.getAsLong(), memory, account);
+        TransactionTranscript open = new TransactionTranscript(seeds.getAsLong(), memory, account);
         transcript = open;
-        readSequence = Turn.NOWHERE;
+        readSequence = ScheduledTransaction.NO_SEQUENCE;
         if (immediate) {
             try {
-                Turn writing = write(open);
-                writing.mayThink(Turn.THINKING_NANOS_MAX);
+                ScheduledTransaction writing = write(open);
+                writing.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
                 leader.begin(writing);
             } catch (SqlFailure failure) {
-                forget();
+                clearTransaction();
                 throw failure;
             }
         }
@@ -474,14 +485,14 @@ final class SqlSession implements AutoCloseable {
      * @throws SqlFailure on a conflict (the transaction was rolled back), or if the outcome is unknown
      */
     void commit() throws SqlFailure {
-        Turn writing = turn;
+        ScheduledTransaction writing = turn;
         try {
             if (writing != null) {
                 leader.commit(writing);
                 memory = writing.memory();
             }
         } finally {
-            forget();
+            clearTransaction();
         }
     }
 
@@ -491,17 +502,17 @@ final class SqlSession implements AutoCloseable {
      * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
      */
     void rollback() throws SqlFailure {
-        Turn writing = turn;
+        ScheduledTransaction writing = turn;
         try {
             if (writing != null) {
                 leader.rollback(writing);
             }
         } finally {
-            forget();
+            clearTransaction();
         }
     }
 
-    private void forget() throws SqlFailure {
+    private void clearTransaction() throws SqlFailure {
         transcript = null;
         savepoints = null;
         chargedSql = "";
@@ -514,11 +525,11 @@ final class SqlSession implements AutoCloseable {
      * open.
      */
     void cancel() {
-        Turn writing = turn;
-        waits.end();
-        synchronized (asking) {
-            if (asked != null) {
-                asked.interrupt();
+        ScheduledTransaction writing = turn;
+        waits.cancel();
+        synchronized (cancelLock) {
+            if (activeReader != null) {
+                activeReader.interrupt();
             }
         }
         if (writing != null) {
@@ -532,10 +543,10 @@ final class SqlSession implements AutoCloseable {
      */
     @Override
     public void close() throws SqlFailure {
-        Turn writing = turn;
+        ScheduledTransaction writing = turn;
         if (writing != null) {
             leader.abandon(writing);
         }
-        forget();
+        clearTransaction();
     }
 }

@@ -11,12 +11,12 @@ import org.sqlite.SQLiteConnection;
 final class SqlTables implements Tables<SqlReader> {
     @Override
     public void create(Connection connection) throws SQLException {
-        RoundTable.create(connection);
+        CommitGroupTable.create(connection);
     }
 
     @Override
     public void update(Connection connection) throws SQLException {
-        new RoundTable(connection).read();
+        new CommitGroupTable(connection).read();
     }
 
     @Override

@@ -28,19 +28,19 @@ final class SqlWriter implements AutoCloseable {
     /**
      * The number of SQLite bytecode instructions between two calls of the progress handler: a few milliseconds of work.
      */
-    static final int INSTRUCTIONS_BETWEEN_LOOKS = 100_000;
+    static final int PROGRESS_INSTRUCTIONS = 100_000;
 
-    private static final String SAVEPOINT = RoundTable.NAME;
+    private static final String SAVEPOINT = CommitGroupTable.NAME;
 
     private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM sqlite_schema"
-            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + RoundTable.NAME
+            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + CommitGroupTable.NAME
             + "' ORDER BY name";
 
     private static final String DEFERRED_KEYS =
             "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE sql LIKE '%DEFERRED%')";
 
-    private static final String INSERTED = "temp." + RoundTable.NAME + "_inserted";
-    private static final String CHANGED = "temp." + RoundTable.NAME + "_changed";
+    private static final String INSERTED = "temp." + CommitGroupTable.NAME + "_inserted";
+    private static final String CHANGED = "temp." + CommitGroupTable.NAME + "_changed";
 
     /**
      * The cap on the restored value of {@code changes()}. Restoring it takes that many row changes, and callers mostly
@@ -49,11 +49,11 @@ final class SqlWriter implements AutoCloseable {
     private static final long CHANGES_RECALLED_MAX = 1_000_000;
 
     private final SQLiteConnection connection;
-    private final Circumstances circumstances = new Circumstances();
+    private final DeterministicContext context = new DeterministicContext();
     private final SqlFunctions functions;
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
-    private final RoundTable position;
+    private final CommitGroupTable position;
     private final StackGuard stack;
     private final StatementLimits limits;
     private final PreparedStatement lastRowid;
@@ -62,46 +62,46 @@ final class SqlWriter implements AutoCloseable {
     private @Nullable Boolean deferredKeys; // null if the schema may have changed
     private boolean schemaChanges; // the open transaction may have changed the schema
     private boolean keys = true;
-    private volatile boolean unwanted;
+    private volatile boolean discarding;
     private long begunNanos; // start of the client's statement
     private boolean interruptible; // written by the write lock's holder, synchronized on circumstances
-    private boolean repeatable; // written by the write lock's holder
-    private @Nullable Supplier<@Nullable WriteRefusal> growing; // written by the write lock's holder
-    private @Nullable WriteRefusal refusal; // written by the write lock's holder
+    private boolean applyingLog; // written by the write lock's holder
+    private @Nullable Supplier<@Nullable WriteRejection> growing; // written by the write lock's holder
+    private @Nullable WriteRejection refusal; // written by the write lock's holder
     private @Nullable FileLimit fileLimit; // limits statements that may grow the file
     private volatile boolean ending;
 
     /**
      * Configures a write connection.
      *
-     * @param connection a connection to a database that has the {@link RoundTable}; the caller closes it after this
+     * @param connection a connection to a database that has the {@link CommitGroupTable}; the caller closes it after this
      *     object
      */
     SqlWriter(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
-        settle(connection);
+        configure(connection);
         execute(connection, "CREATE TABLE " + INSERTED + "(x)");
         execute(connection, "CREATE TABLE " + CHANGED + "(x)");
-        OwnNames.hide(connection);
-        functions = SqlFunctions.on(connection, circumstances);
+        ReservedNames.createViews(connection);
+        functions = SqlFunctions.on(connection, context);
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection);
-        position = new RoundTable(connection);
+        position = new CommitGroupTable(connection);
         stack = new StackGuard(connection);
         limits = new StatementLimits(connection);
-        circumstances.limitBy(limits);
+        context.setLimits(limits);
         lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
         pages = connection.prepareStatement("PRAGMA page_count");
-        pageBytes = SqliteDatabase.number(connection, "PRAGMA page_size");
+        pageBytes = SqliteDatabase.queryLong(connection, "PRAGMA page_size");
     }
 
     /**
      * Puts SQLite's temporary files, for the whole process, in the directory of {@code file}. The default location may
      * be small or in memory. Operators can override this with {@code SQLITE_TMPDIR}.
      */
-    static void sortBeside(Path file, SQLiteConnection connection) throws SQLException {
+    static void setTempDirectory(Path file, SQLiteConnection connection) throws SQLException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null && System.getenv("SQLITE_TMPDIR") == null) {
             execute(
@@ -111,7 +111,7 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /** Applies the settings that every connection on every member must have, since some of them affect results. */
-    static void settle(SQLiteConnection connection) throws SQLException {
+    static void configure(SQLiteConnection connection) throws SQLException {
         execute(connection, "PRAGMA foreign_keys = ON");
         execute(connection, "PRAGMA recursive_triggers = OFF");
         execute(connection, "PRAGMA temp_store = FILE"); // sorting an index may need more than the available memory
@@ -130,15 +130,15 @@ final class SqlWriter implements AutoCloseable {
         return stack;
     }
 
-    Circumstances circumstances() {
-        return circumstances;
+    DeterministicContext context() {
+        return context;
     }
 
-    RoundPosition position() throws SQLException {
+    CommitGroupPosition position() throws SQLException {
         return position.read();
     }
 
-    void write(RoundPosition reached) throws SQLException {
+    void write(CommitGroupPosition reached) throws SQLException {
         position.write(reached);
     }
 
@@ -157,18 +157,18 @@ final class SqlWriter implements AutoCloseable {
     }
 
     void begin() throws SQLException {
-        run("BEGIN IMMEDIATE", List.of(), Answers.UNREAD);
+        run("BEGIN IMMEDIATE", List.of(), RowSink.DISCARD);
     }
 
     void commit() throws SQLException {
-        run("COMMIT", List.of(), Answers.UNREAD);
+        run("COMMIT", List.of(), RowSink.DISCARD);
         schemaChanges = false;
     }
 
     /**
      * Returns whether SQLite has rolled back the transaction on its own. If so, a new transaction is open afterwards.
      */
-    boolean beginsAgain() {
+    boolean restartIfRolledBack() {
         try {
             begin();
             return true;
@@ -181,9 +181,9 @@ final class SqlWriter implements AutoCloseable {
     void rollback() {
         liftFileLimit(); // a replay must not fail on the size limit
         try {
-            run("ROLLBACK", List.of(), Answers.UNREAD);
+            run("ROLLBACK", List.of(), RowSink.DISCARD);
         } catch (SQLException e) {
-            if (SqliteError.of(e).isMachines()) {
+            if (SqliteError.of(e).isMachineSpecific()) {
                 throw StorageException.of("rolling back a transaction", e);
             }
         }
@@ -197,15 +197,15 @@ final class SqlWriter implements AutoCloseable {
      * write at each savepoint.
      */
     void savepoint() throws SQLException {
-        run("SAVEPOINT " + SAVEPOINT, List.of(), Answers.UNREAD);
+        run("SAVEPOINT " + SAVEPOINT, List.of(), RowSink.DISCARD);
     }
 
     void release() throws SQLException {
-        run("RELEASE " + SAVEPOINT, List.of(), Answers.UNREAD);
+        run("RELEASE " + SAVEPOINT, List.of(), RowSink.DISCARD);
     }
 
     void undo() throws SQLException {
-        run("ROLLBACK TO " + SAVEPOINT, List.of(), Answers.UNREAD);
+        run("ROLLBACK TO " + SAVEPOINT, List.of(), RowSink.DISCARD);
         release();
     }
 
@@ -218,7 +218,7 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /** Runs a statement to completion with one set of parameters. */
-    void run(String sql, List<SqlValue> parameters, Answers answers) throws SQLException {
+    void run(String sql, List<SqlValue> parameters, RowSink answers) throws SQLException {
         if (sql.equals(StatementClassifier.VACUUM)) {
             execute(connection, sql); // run as a query, it would free only one page for each row fetched
         } else {
@@ -267,22 +267,22 @@ final class SqlWriter implements AutoCloseable {
      * SQLite has no API for that, so rows are inserted into and deleted from hidden temporary tables. Does nothing if
      * {@code memory} is null.
      */
-    void recall(SqlStatement.@Nullable Memory memory) throws SQLException {
+    void restoreSessionState(SqlStatement.@Nullable SessionState memory) throws SQLException {
         if (memory == null) {
             return;
         }
-        run("DELETE FROM " + INSERTED, List.of(), Answers.UNREAD);
+        run("DELETE FROM " + INSERTED, List.of(), RowSink.DISCARD);
         if (memory.changes() > 0) {
             List<SqlValue> rows = List.of(new SqlValue.Int(Math.min(memory.changes(), CHANGES_RECALLED_MAX)));
             run(
                     "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)" + " INSERT INTO "
                             + CHANGED + " SELECT i FROM n",
                     rows,
-                    Answers.UNREAD);
+                    RowSink.DISCARD);
         }
         List<SqlValue> last = List.of(new SqlValue.Int(memory.lastRowid()));
-        run("INSERT INTO " + INSERTED + "(rowid) VALUES (?)", last, Answers.UNREAD);
-        run("DELETE FROM " + CHANGED, List.of(), Answers.UNREAD);
+        run("INSERT INTO " + INSERTED + "(rowid) VALUES (?)", last, RowSink.DISCARD);
+        run("DELETE FROM " + CHANGED, List.of(), RowSink.DISCARD);
     }
 
     /**
@@ -290,17 +290,17 @@ final class SqlWriter implements AutoCloseable {
      * statement.
      */
     void limitStatements(long nanos) throws SQLException {
-        ProgressHandler.setHandler(connection, INSTRUCTIONS_BETWEEN_LOOKS, new ProgressHandler() {
+        ProgressHandler.setHandler(connection, PROGRESS_INSTRUCTIONS, new ProgressHandler() {
             @Override
             protected int progress() {
                 boolean tooLong = interruptible && System.nanoTime() - begunNanos > nanos;
-                return tooLong || interruptible && isRefused() || repeatable && (ending || isDiskSpent()) ? 1 : 0;
+                return tooLong || interruptible && isRefused() || applyingLog && (ending || isDiskFull()) ? 1 : 0;
             }
         });
     }
 
     private boolean isRefused() {
-        Supplier<@Nullable WriteRefusal> asked = growing;
+        Supplier<@Nullable WriteRejection> asked = growing;
         if (asked != null && refusal == null) {
             refusal = asked.get();
         }
@@ -317,7 +317,7 @@ final class SqlWriter implements AutoCloseable {
      *
      * @param asked polled while the statement runs, which is aborted if a rejection is returned; null to end the checks
      */
-    void setGrowing(@Nullable Supplier<@Nullable WriteRefusal> asked) {
+    void setGrowing(@Nullable Supplier<@Nullable WriteRejection> asked) {
         growing = asked;
         refusal = null;
         if (asked == null) {
@@ -337,7 +337,7 @@ final class SqlWriter implements AutoCloseable {
      * Returns the rejection that caused {@code failure}, such as a full disk or an exceeded quota, or null if it had
      * another cause.
      */
-    @Nullable WriteRefusal refusal(SqlFailure failure) {
+    @Nullable WriteRejection refusal(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.CANCELLED) {
             return refusal;
         }
@@ -352,8 +352,8 @@ final class SqlWriter implements AutoCloseable {
      * Sets whether the following statements come from the log and so can be replayed. Such statements are aborted if
      * the database closes or the disk is full.
      */
-    void setRepeatable(boolean again) {
-        repeatable = again;
+    void setApplyingLog(boolean again) {
+        applyingLog = again;
         if (!again) {
             liftFileLimit();
         } else if (fileLimit != null) {
@@ -362,8 +362,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /** Returns whether the disk is too full to continue applying log entries. */
-    boolean isDiskSpent() {
-        return fileLimit != null && fileLimit.isDiskSpent();
+    boolean isDiskFull() {
+        return fileLimit != null && fileLimit.isDiskFull();
     }
 
     /**
@@ -380,22 +380,22 @@ final class SqlWriter implements AutoCloseable {
      */
     void setInterruptible(boolean may) {
         begunNanos = System.nanoTime();
-        synchronized (circumstances) {
+        synchronized (context) {
             interruptible = may;
         }
     }
 
     /** Sets whether the open SQLite transaction is about to be discarded. May be called from any thread. */
-    void setUnwanted(boolean now) {
-        unwanted = now;
+    void setDiscarding(boolean now) {
+        discarding = now;
     }
 
     boolean isEnding() {
         return ending;
     }
 
-    boolean isUnwanted() {
-        return unwanted;
+    boolean isDiscarding() {
+        return discarding;
     }
 
     /**
@@ -403,7 +403,7 @@ final class SqlWriter implements AutoCloseable {
      * from any thread.
      */
     void interrupt() throws SQLException {
-        synchronized (circumstances) {
+        synchronized (context) {
             if (interruptible) {
                 connection.getDatabase().interrupt();
             }
@@ -412,7 +412,7 @@ final class SqlWriter implements AutoCloseable {
 
     /** Returns the quoted names of the user's tables, sorted by name. */
     List<String> tables() throws SqlFailure {
-        Answers.Kept names = new Answers.Kept();
+        RowSink.Buffer names = new RowSink.Buffer();
         try {
             run(TABLES, List.of(), names);
         } catch (SQLException e) {
@@ -428,7 +428,7 @@ final class SqlWriter implements AutoCloseable {
     boolean hasDeferredKeys() throws SQLException {
         Boolean known = deferredKeys;
         if (known == null) {
-            known = SqliteDatabase.number(connection, DEFERRED_KEYS) != 0;
+            known = SqliteDatabase.queryLong(connection, DEFERRED_KEYS) != 0;
             deferredKeys = known;
         }
         return known;

@@ -39,7 +39,7 @@ record SqliteError(int code, String message) {
      * Returns whether the error is specific to this machine rather than the statement, so that other members might
      * succeed. SQLite may have rolled back the whole transaction after such an error.
      */
-    boolean isMachines() {
+    boolean isMachineSpecific() {
         if (code == CORRUPT_VIRTUAL_TABLE) {
             return false;
         }

@@ -81,7 +81,7 @@ final class StackGuard {
             version = found;
         } else if (!current) {
             LargeStack.run(() -> connection
-                    .prepareStatement("SELECT 1 FROM " + RoundTable.NAME)
+                    .prepareStatement("SELECT 1 FROM " + CommitGroupTable.NAME)
                     .close());
         }
         current = true;
@@ -137,7 +137,7 @@ final class StackGuard {
     }
 
     /** Rejects a client's statement that could overflow even a large stack, by itself or as part of the schema. */
-    static void refuseTooDeep(Connection connection, String sql) throws SQLException, SqlFailure {
+    static void rejectTooDeep(Connection connection, String sql) throws SQLException, SqlFailure {
         List<String> words = SqlTokens.first(sql, 2);
         boolean growsSchema = words.size() == 2
                 && (words.get(0).equalsIgnoreCase("ALTER")

@@ -54,7 +54,7 @@ final class StatementClassifier {
 
     private final Connection connection;
 
-    private final Map<String, StatementTraits> known = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, StatementTraits> cache = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -68,13 +68,13 @@ final class StatementClassifier {
     }
 
     /** Returns whether the traits of {@code sql} are cached. */
-    boolean isKnown(String sql) {
-        return known.containsKey(sql);
+    boolean isCached(String sql) {
+        return cache.containsKey(sql);
     }
 
     /** Clears the cache, because a schema change can change what statements do. */
     void schemaChanged() {
-        known.clear();
+        cache.clear();
     }
 
     /**
@@ -84,11 +84,11 @@ final class StatementClassifier {
      * @throws SqlFailure if SQLite cannot prepare it, or a replicated database does not support it
      */
     StatementTraits traits(String sql) throws SqlFailure {
-        StatementTraits traits = known.get(sql);
+        StatementTraits traits = cache.get(sql);
         if (traits == null) {
             traits = classified(sql);
             if (sql.length() <= TEXT_LENGTH_MAX) {
-                known.put(sql, traits);
+                cache.put(sql, traits);
             }
         }
         return traits;
@@ -99,12 +99,12 @@ final class StatementClassifier {
         if (words.isEmpty() || words.get(0).equals(";")) {
             return StatementTraits.of(Role.NOTHING, sql);
         }
-        OwnNames.refuse(sql);
+        ReservedNames.reject(sql);
         if (words.get(0).equalsIgnoreCase("ANALYZE") && isOfAll(words)) {
             return StatementTraits.of(Role.ANALYZE_ALL, sql);
         }
         try {
-            StackGuard.refuseTooDeep(connection, sql);
+            StackGuard.rejectTooDeep(connection, sql);
             Pragma pragma = Pragma.of(sql);
             if (pragma != null) {
                 return classified(sql, pragma);
@@ -113,14 +113,14 @@ final class StatementClassifier {
                 return explaining(sql, words);
             }
             String verb = words.get(0).toUpperCase(Locale.ROOT);
-            StatementTraits traits = classified(sql, verb, Program.of(connection, sql));
+            StatementTraits traits = classified(sql, verb, StatementAnalysis.of(connection, sql));
             if (traits.changesSchema()) {
-                ShadowTables.refuseChange(connection, sql);
+                ShadowTables.rejectChange(connection, sql);
             }
             if (traits.writesVirtualTable()) {
-                ShadowTables.refuseAttachments(connection);
+                ShadowTables.rejectAttachments(connection);
             }
-            return traits.role() == Role.QUERY ? withoutOwnNames(sql, traits) : traits;
+            return traits.role() == Role.QUERY ? hideReservedNames(sql, traits) : traits;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
@@ -130,13 +130,13 @@ final class StatementClassifier {
      * Rewrites a query to hide internal objects. Keeps the original if the rewritten query is invalid, for example
      * because views have no rowid.
      */
-    private StatementTraits withoutOwnNames(String sql, StatementTraits traits) {
-        String shown = OwnNames.hidden(sql);
+    private StatementTraits hideReservedNames(String sql, StatementTraits traits) {
+        String shown = ReservedNames.rewrite(sql);
         if (shown.equals(sql)) {
             return traits;
         }
         try (PreparedStatement prepared = connection.prepareStatement(shown)) {
-            return traits.as(shown);
+            return traits.withSql(shown);
         } catch (SQLException e) {
             return traits;
         }
@@ -149,9 +149,10 @@ final class StatementClassifier {
     }
 
     private StatementTraits classified(String sql, Pragma pragma) throws SqlFailure, SQLException {
-        return switch (pragma.use()) {
+        return switch (pragma.handling()) {
             case READ ->
-                StatementTraits.of(Role.QUERY, pragma.argument() == null ? OwnNames.hidden(sql, pragma.name()) : sql);
+                StatementTraits.of(
+                        Role.QUERY, pragma.argument() == null ? ReservedNames.rewrite(sql, pragma.name()) : sql);
             case WRITE ->
                 new StatementTraits(
                         Role.WRITE,
@@ -168,7 +169,7 @@ final class StatementClassifier {
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
                 String question = "PRAGMA " + pragma.name();
-                if (!pragma.isLeft() && !pragma.asksFor(answer(question))) {
+                if (!pragma.isIgnoredSetting() && !pragma.matches(queryValue(question))) {
                     throw pragma.refusal();
                 }
                 // Only journal_mode returns its value when it is assigned.
@@ -177,7 +178,7 @@ final class StatementClassifier {
         };
     }
 
-    private Object answer(String question) throws SQLException {
+    private Object queryValue(String question) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(question);
                 ResultSet row = statement.executeQuery()) {
             return row.next() ? row.getString(1) : "";
@@ -193,7 +194,7 @@ final class StatementClassifier {
         return StatementTraits.of(Role.QUERY, sql);
     }
 
-    private static StatementTraits classified(String sql, String verb, Program program) throws SqlFailure {
+    private static StatementTraits classified(String sql, String verb, StatementAnalysis program) throws SqlFailure {
         refuse(program);
         if (program.isVacuum()) {
             return StatementTraits.of(Role.WRITE, VACUUM);
@@ -209,11 +210,11 @@ final class StatementClassifier {
         }
         String savepoint = program.savepoint();
         if (savepoint != null) {
-            OwnNames.refuseName(savepoint);
+            ReservedNames.rejectName(savepoint);
             return StatementTraits.of(Role.SAVEPOINT, sql);
         }
         if (program.writes()) {
-            OwnNames.refuseText(sql);
+            ReservedNames.rejectIncludingLiterals(sql);
             refuseLocalFunctions(program);
         }
         return new StatementTraits(
@@ -234,7 +235,7 @@ final class StatementClassifier {
                                 COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
     }
 
-    private static void refuse(Program program) throws SqlFailure {
+    private static void refuse(StatementAnalysis program) throws SqlFailure {
         if (program.isVacuumInto()) {
             throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; use"
                     + " \"node-agent backup\"");
@@ -246,7 +247,7 @@ final class StatementClassifier {
         }
     }
 
-    private static void refuseLocalFunctions(Program program) throws SqlFailure {
+    private static void refuseLocalFunctions(StatementAnalysis program) throws SqlFailure {
         for (String function : LOCAL_FUNCTIONS) {
             if (program.calls(function)) {
                 throw SqlFailure.refused(function
@@ -255,7 +256,7 @@ final class StatementClassifier {
         }
     }
 
-    private static int timeless(Program program) {
+    private static int timeless(StatementAnalysis program) {
         int timeless = 0;
         for (TimeFunction function : TimeFunction.values()) {
             timeless |= program.callsOnlyPure(function.sqlName()) ? function.bit() : 0;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * deadline and reschedules itself for the current call. Thread-safe; supports one call at a time.
  */
 final class StatementTimeout implements AutoCloseable {
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long RECANCEL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ScheduledExecutorService timer;
     private final Runnable cancel;
-    private @Nullable ScheduledFuture<?> look; // the next check; guarded by this, as are the fields below
-    private long lookNanos;
+    private @Nullable ScheduledFuture<?> check; // the next check; guarded by this, as are the fields below
+    private long checkNanos;
     private long endNanos; // deadline of the running call
     private boolean limited; // whether a call with a timeout is running
 
@@ -29,8 +29,8 @@ final class StatementTimeout implements AutoCloseable {
     synchronized void begin(int millis) {
         limited = true;
         endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        if (look == null || lookNanos - endNanos > 0) {
-            lookAt(endNanos);
+        if (check == null || checkNanos - endNanos > 0) {
+            scheduleCheck(endNanos);
         }
     }
 
@@ -39,32 +39,32 @@ final class StatementTimeout implements AutoCloseable {
         limited = false;
     }
 
-    private void lookAt(long nanos) {
+    private void scheduleCheck(long nanos) {
         close();
-        lookNanos = nanos;
-        look = timer.schedule(this::look, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        checkNanos = nanos;
+        check = timer.schedule(this::check, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    private synchronized void look() {
-        look = null;
+    private synchronized void check() {
+        check = null;
         if (!limited) {
             return; // the next call schedules a new check
         }
         long now = System.nanoTime();
         if (endNanos - now > 0) {
-            lookAt(endNanos);
+            scheduleCheck(endNanos);
         } else {
             cancel.run();
-            lookAt(now + AGAIN_NANOS);
+            scheduleCheck(now + RECANCEL_NANOS);
         }
     }
 
     /** Cancels the scheduled check. */
     @Override
     public synchronized void close() {
-        if (look != null) {
-            look.cancel(false);
-            look = null;
+        if (check != null) {
+            check.cancel(false);
+            check = null;
         }
     }
 }

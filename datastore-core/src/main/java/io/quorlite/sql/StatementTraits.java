@@ -62,7 +62,7 @@ record StatementTraits(
     }
 
     /** Returns a copy of these traits with a different SQL string. */
-    StatementTraits as(String text) {
+    StatementTraits withSql(String text) {
         return new StatementTraits(
                 role,
                 text,
@@ -81,8 +81,8 @@ record StatementTraits(
      * Returns whether preparing the statement already has side effects, so that it must not be prepared just to
      * describe it.
      */
-    boolean isDoneWhenPrepared() {
-        return role == Role.WRITE && Pragma.isOne(sql);
+    boolean runsWhenPrepared() {
+        return role == Role.WRITE && Pragma.isPragma(sql);
     }
 
     /** Returns whether the statement goes into the log and runs on all members. */

@@ -17,27 +17,27 @@ final class TimeFunctions {
     private static final DateTimeFormatter SQLITE =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final Circumstances circumstances;
+    private final DeterministicContext circumstances;
     private final PlainSqlite sqlite;
 
-    TimeFunctions(Circumstances circumstances, PlainSqlite sqlite) {
+    TimeFunctions(DeterministicContext circumstances, PlainSqlite sqlite) {
         this.circumstances = circumstances;
         this.sqlite = sqlite;
     }
 
-    @Nullable Object answer(TimeFunction function, @Nullable Object[] given) throws SQLException, SqlFailure {
+    @Nullable Object evaluate(TimeFunction function, @Nullable Object[] given) throws SQLException, SqlFailure {
         List<@Nullable Object> arguments = new ArrayList<>(given.length + 1);
         for (int i = 0; i < given.length; i++) {
             boolean isTime = i == function.timeArgument() || function == TimeFunction.TIMEDIFF;
             if (isTime && given[i] instanceof String text) {
                 addTime(function, text, arguments);
             } else {
-                refuseLocal(given[i]);
+                rejectLocalTime(given[i]);
                 arguments.add(given[i]);
             }
         }
         if (given.length == function.timeArgument()) {
-            arguments.add(present(function));
+            arguments.add(now(function));
         }
         return sqlite.call(function.sqlName(), arguments.toArray());
     }
@@ -52,16 +52,16 @@ final class TimeFunctions {
 
     private void addTime(TimeFunction function, String text, List<@Nullable Object> arguments) throws SqlFailure {
         switch (text.toLowerCase(Locale.ROOT)) {
-            case "now" -> arguments.add(present(function));
+            case "now" -> arguments.add(now(function));
             case "subsec", "subsecond" -> { // also means 'now', with millisecond precision
-                arguments.add(present(function));
+                arguments.add(now(function));
                 arguments.add(text);
             }
             default -> arguments.add(text);
         }
     }
 
-    private String present(TimeFunction function) throws SqlFailure {
+    private String now(TimeFunction function) throws SqlFailure {
         if (circumstances.isTimeless(function)) {
             throw SqlFailure.refused("non-deterministic use of " + function.sqlName()
                     + "() in an index, a CHECK constraint or a generated column");
@@ -73,7 +73,7 @@ final class TimeFunctions {
         return SQLITE.format(Instant.ofEpochMilli(circumstances.timeMillis()));
     }
 
-    private void refuseLocal(@Nullable Object modifier) throws SqlFailure {
+    private void rejectLocalTime(@Nullable Object modifier) throws SqlFailure {
         if (circumstances.isReplicated()
                 && modifier instanceof String text
                 && (text.equalsIgnoreCase("localtime") || text.equalsIgnoreCase("utc"))) {

@@ -15,14 +15,14 @@ final class TransactionRun {
     private final SqlWriter writer;
     private final ResultHash hash;
     private final long seed;
-    private final long roundMillis;
+    private final long groupMillis;
     private int statements;
 
-    private TransactionRun(SqlWriter writer, long baseHash, long seed, long roundMillis) {
+    private TransactionRun(SqlWriter writer, long baseHash, long seed, long groupMillis) {
         this.writer = writer;
         this.hash = new ResultHash(baseHash);
         this.seed = seed;
-        this.roundMillis = roundMillis;
+        this.groupMillis = groupMillis;
     }
 
     /**
@@ -36,7 +36,7 @@ final class TransactionRun {
         writer.savepoint();
         TransactionRun run = new TransactionRun(writer, baseHash, seed, roundMillis);
         for (SqlStatement statement : statements) {
-            run.run(statement, Answers.UNREAD);
+            run.run(statement, RowSink.DISCARD);
         }
         return run;
     }
@@ -66,36 +66,36 @@ final class TransactionRun {
      * @param undidAll whether SQLite rolled back its whole transaction, as for {@code OR ROLLBACK}; a new one is then
      *     open
      */
-    record Ended(long changes, @Nullable SqliteError error, boolean undidAll) {}
+    record Outcome(long changes, @Nullable SqliteError error, boolean undidAll) {}
 
     /**
      * Runs a statement and adds its outcome to the hash.
      *
      * @throws SQLException if it fails for a machine-specific reason, which leaves its effects unknown
      */
-    Ended run(SqlStatement statement, Answers answers) throws SQLException {
-        SeededNumbers numbers = SeededNumbers.ofStatement(seed, statements++);
-        writer.recall(statement.memory());
-        writer.circumstances().ofReplicated(roundMillis + statement.delayMillis(), numbers, statement.timeless());
-        Ended ended = ended(statement, new HashedAnswers(hash, answers));
+    Outcome run(SqlStatement statement, RowSink answers) throws SQLException {
+        SeededRandom numbers = SeededRandom.ofStatement(seed, statements++);
+        writer.restoreSessionState(statement.memory());
+        writer.context().setForReplicated(groupMillis + statement.delayMillis(), numbers, statement.timeless());
+        Outcome ended = ended(statement, new HashingRowSink(hash, answers));
         hash.ended(ended.error() == null ? 0 : ended.error().code(), ended.changes());
         return ended;
     }
 
-    private Ended ended(SqlStatement statement, Answers answers) throws SQLException {
+    private Outcome ended(SqlStatement statement, RowSink answers) throws SQLException {
         try {
             writer.run(statement.text(), statement.parameters(), answers);
-            return new Ended(statement.counts() ? writer.changes() : 0, null, false);
+            return new Outcome(statement.counts() ? writer.changes() : 0, null, false);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
-            if (error.isMachines()) {
+            if (error.isMachineSpecific()) {
                 throw e;
             }
-            return new Ended(0, error, writer.beginsAgain());
+            return new Outcome(0, error, writer.restartIfRolledBack());
         }
     }
 
-    private record HashedAnswers(ResultHash hash, Answers next) implements Answers {
+    private record HashingRowSink(ResultHash hash, RowSink next) implements RowSink {
         @Override
         public void columns(List<Column> columns) {
             next.columns(columns);

@@ -15,7 +15,7 @@ final class UnreadRows {
     private final StatementTraits traits;
     private final PreparedStatements.Open query;
     private final long askedMillis;
-    private final SeededNumbers numbers;
+    private final SeededRandom numbers;
     private @Nullable Object @Nullable [] next; // read one row ahead, to recognize the last page
     private Runnable whenClosed = () -> {};
     private boolean failed;
@@ -32,7 +32,7 @@ final class UnreadRows {
             StatementTraits traits,
             PreparedStatements.Open query,
             long askedMillis,
-            SeededNumbers numbers) {
+            SeededRandom numbers) {
         this.traits = traits;
         this.reader = reader;
         this.query = query;
@@ -54,7 +54,7 @@ final class UnreadRows {
 
     /** Returns the size of the row that was read ahead. */
     long heldBytes() {
-        return next == null ? 0 : Answers.bytes(next);
+        return next == null ? 0 : RowSink.bytes(next);
     }
 
     boolean isAtEnd() {
@@ -89,7 +89,7 @@ final class UnreadRows {
                                 && (rows.isEmpty() || !account.isScarce())) {
                     if (next != null) {
                         rows.add(next);
-                        bytes += Answers.bytes(next);
+                        bytes += RowSink.bytes(next);
                     }
                     next = query.next();
                 }

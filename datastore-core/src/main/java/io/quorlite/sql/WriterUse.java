@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current user of a database's write connection: a client that holds the write lock, or internal work such as
- * applying a log entry, which takes priority and interrupts clients. Guarded by the lock of {@link WriterTurns}.
+ * applying a log entry, which takes priority and interrupts clients. Guarded by the lock of {@link WriteScheduler}.
  */
 final class WriterUse {
     private static final long INTERRUPT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -20,8 +20,8 @@ final class WriterUse {
     private final ReentrantLock lock;
     private final Consumer<Throwable> failures;
     private final Condition ended;
-    private @Nullable Turn client; // null if unused or used internally
-    private boolean now;
+    private @Nullable ScheduledTransaction client; // null if unused or used internally
+    private boolean inUse;
     private boolean wantedByLog;
 
     /**
@@ -37,13 +37,13 @@ final class WriterUse {
     }
 
     /** Returns the transaction that is using the connection, or null if it is unused or used internally. */
-    @Nullable Turn client() {
+    @Nullable ScheduledTransaction client() {
         return client;
     }
 
     /** Returns whether the connection is unused and no log entry is waiting for it. */
     boolean isFree() {
-        return !now && !wantedByLog;
+        return !inUse && !wantedByLog;
     }
 
     /**
@@ -51,19 +51,19 @@ final class WriterUse {
      *
      * @param turn the client's transaction; null for internal use
      */
-    void begin(@Nullable Turn turn) {
+    void begin(@Nullable ScheduledTransaction turn) {
         client = turn;
-        now = true;
+        inUse = true;
     }
 
     void end() {
         client = null;
-        now = false;
+        inUse = false;
         ended.signalAll();
     }
 
     /** A rollback operation. */
-    interface Undoing {
+    interface Rollback {
         void run() throws SQLException;
     }
 
@@ -71,7 +71,7 @@ final class WriterUse {
      * Runs a rollback on the write connection. The caller must hold the lock exactly once; it is released meanwhile,
      * because a rollback may take long.
      */
-    void undo(Undoing undoing) {
+    void undo(Rollback undoing) {
         begin(null);
         lock.unlock();
         try {
@@ -102,12 +102,12 @@ final class WriterUse {
     /** Takes the connection for internal use. Interrupts its current user and waits until that user has released it. */
     void takeOver() {
         wantedByLog = true;
-        writer.setUnwanted(true);
-        while (now) {
+        writer.setDiscarding(true);
+        while (inUse) {
             interrupt();
             awaitEnd();
         }
-        writer.setUnwanted(false);
+        writer.setDiscarding(false);
         wantedByLog = false;
         begin(null);
     }

@@ -61,7 +61,7 @@ public final class Checkpointer implements AutoCloseable {
     private static final long WAL_BYTES_LIMIT = WAL_BYTES_MAX * 3 / 2;
 
     /** The WAL size at which the writer blocks for a checkpoint if the disk is nearly full. */
-    public static final long WAL_BYTES_SPARING = 4L << 20;
+    public static final long WAL_BYTES_LOW_DISK = 4L << 20;
 
     /** How long the writer waits for older reads before a WAL reset. If they take longer, it retries later. */
     private static final int RESTART_WAIT_MILLIS = 2;
@@ -79,7 +79,7 @@ public final class Checkpointer implements AutoCloseable {
     private final PreparedStatement passive;
     private final long frameBytes;
     private final Executor threads;
-    private final @Nullable ExecutorService own; // the executor, if this object created it
+    private final @Nullable ExecutorService ownExecutor; // the executor, if this object created it
 
     /** Held during a checkpoint, because SQLite rejects a second concurrent one. */
     private final ReentrantLock running = new ReentrantLock();
@@ -88,7 +88,7 @@ public final class Checkpointer implements AutoCloseable {
     private volatile boolean wanted;
     private volatile boolean checkpointDue;
     private volatile boolean closed;
-    private volatile boolean sparing;
+    private volatile boolean lowDiskSpace;
 
     /** Whether a passive checkpoint has just copied most of a large WAL, so that a reset is cheap. */
     private volatile boolean restartDue;
@@ -122,9 +122,12 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     private Checkpointer(
-            SqliteDatabase<?> database, LongSupplier appliedIndex, Consumer<Throwable> fatal, ExecutorService own)
+            SqliteDatabase<?> database,
+            LongSupplier appliedIndex,
+            Consumer<Throwable> fatal,
+            ExecutorService ownExecutor)
             throws SQLException {
-        this(database, appliedIndex, fatal, own, own);
+        this(database, appliedIndex, fatal, ownExecutor, ownExecutor);
     }
 
     /** Creates a checkpointer that runs on a shared executor. It uses at most one thread, and only occasionally. */
@@ -139,7 +142,7 @@ public final class Checkpointer implements AutoCloseable {
             LongSupplier appliedIndex,
             Consumer<Throwable> fatal,
             Executor threads,
-            @Nullable ExecutorService own)
+            @Nullable ExecutorService ownExecutor)
             throws SQLException {
         this.database = database;
         this.appliedIndex = appliedIndex;
@@ -148,15 +151,15 @@ public final class Checkpointer implements AutoCloseable {
         this.passive = connection.prepareStatement("PRAGMA wal_checkpoint(PASSIVE)");
         this.frameBytes = DatabasePages.bytes(connection) + FRAME_HEADER_BYTES;
         this.threads = threads;
-        this.own = own;
+        this.ownExecutor = ownExecutor;
     }
 
     /**
      * Turns low-disk-space mode on or off. Turning it on resets the WAL at once and truncates it if it is large; the
      * WAL then stays small. Only the writer thread may call this, between batches.
      */
-    public void spareDisk(boolean little) {
-        sparing = little;
+    public void setLowDiskSpace(boolean little) {
+        lowDiskSpace = little;
         if (little) {
             running.lock();
             restart(RESTART_WAIT_MILLIS_AT_LIMIT);
@@ -169,7 +172,7 @@ public final class Checkpointer implements AutoCloseable {
      *
      * @return false if an older reader prevented it
      */
-    public boolean giveBack() {
+    public boolean truncateWal() {
         running.lock();
         return restart(RESTART_WAIT_MILLIS_AT_LIMIT, true);
     }
@@ -196,7 +199,7 @@ public final class Checkpointer implements AutoCloseable {
             restartFromBytes = restart(RESTART_WAIT_MILLIS) ? WAL_BYTES_MAX : from + RETRY_BYTES;
         }
         boolean small = bytesSincePassive < batchesSincePassive * SMALL_BATCH_BYTES;
-        if (bytesSincePassive < (small && !sparing ? PASSIVE_BYTES_OF_SMALL_BATCHES : PASSIVE_BYTES)) {
+        if (bytesSincePassive < (small && !lowDiskSpace ? PASSIVE_BYTES_OF_SMALL_BATCHES : PASSIVE_BYTES)) {
             boolean lone = small && entriesSincePassive < batchesSincePassive * LONE_BATCH_ENTRIES;
             if (!lone && bytesSincePassive - bytesSynced >= WAL_SYNC_BYTES) {
                 bytesSynced = bytesSincePassive;
@@ -209,7 +212,7 @@ public final class Checkpointer implements AutoCloseable {
         batchesSincePassive = 0;
         entriesSincePassive = 0;
         long wal = database.walBytes();
-        if (wal >= (sparing ? WAL_BYTES_SPARING : waitAtBytes)) {
+        if (wal >= (lowDiskSpace ? WAL_BYTES_LOW_DISK : waitAtBytes)) {
             running.lock();
             boolean restarted = restart(RESTART_WAIT_MILLIS_AT_LIMIT);
             waitAtBytes = restarted ? WAL_BYTES_LIMIT : wal + RETRY_BYTES;
@@ -239,7 +242,7 @@ public final class Checkpointer implements AutoCloseable {
     private boolean restart(int waitMillis, boolean cut) {
         SQLiteConnection writer = database.writer();
         try (Statement statement = writer.createStatement()) {
-            boolean truncate = cut || (sparing && database.walBytes() > 2 * WAL_BYTES_SPARING);
+            boolean truncate = cut || (lowDiskSpace && database.walBytes() > 2 * WAL_BYTES_LOW_DISK);
             int busyMillis = writer.getBusyTimeout();
             writer.setBusyTimeout(waitMillis);
             try (ResultSet result =
@@ -329,8 +332,8 @@ public final class Checkpointer implements AutoCloseable {
         } finally {
             running.unlock();
         }
-        if (own != null) {
-            own.shutdown();
+        if (ownExecutor != null) {
+            ownExecutor.shutdown();
         }
     }
 

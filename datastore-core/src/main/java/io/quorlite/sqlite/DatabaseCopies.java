@@ -62,7 +62,7 @@ public final class DatabaseCopies {
             throw new FileAlreadyExistsException(target.toString());
         }
         try {
-            requireRoom(new DatabasePages(source).size().totalBytes(), directoryOf(target));
+            requireSpace(new DatabasePages(source).size().totalBytes(), directoryOf(target));
             int code = source.getDatabase()
                     .backup("main", target.toAbsolutePath().toString(), null, 0, 0, /* pagesPerStep= */ -1);
             if (code != SQLiteErrorCode.SQLITE_OK.code) {
@@ -82,13 +82,13 @@ public final class DatabaseCopies {
     /**
      * Checks that the disk has space for a copy. Skips the check on a file system that reports a total size of 0.
      *
-     * @throws NoRoomException if a copy of {@code length} bytes would fill the disk
+     * @throws InsufficientSpaceException if a copy of {@code length} bytes would fill the disk
      */
-    public static void requireRoom(long length, Path directory) throws IOException {
+    public static void requireSpace(long length, Path directory) throws IOException {
         FileStore store = Files.getFileStore(directory);
         long free = store.getUsableSpace();
         if (free < length + length / FREE_SHARE && store.getTotalSpace() > 0) {
-            throw new NoRoomException("not enough disk space to copy the database: the copy needs " + length
+            throw new InsufficientSpaceException("not enough disk space to copy the database: the copy needs " + length
                     + " bytes plus a reserve of " + length / FREE_SHARE + ", and " + free + " are free");
         }
     }
@@ -120,10 +120,10 @@ public final class DatabaseCopies {
     }
 
     /** Opens a copy read-only, with all its queries throttled by {@code pace}. The caller closes the connection. */
-    public static Connection open(Path copy, Pace pace) throws SQLException {
+    public static Connection open(Path copy, Throttle pace) throws SQLException {
         Connection connection = open(copy);
         try {
-            during(connection, new Steps(pace::step));
+            setProgressHandler(connection, new Steps(pace::step));
             return connection;
         } catch (SQLException | RuntimeException e) {
             connection.close();
@@ -131,7 +131,7 @@ public final class DatabaseCopies {
         }
     }
 
-    private static void during(Connection connection, Steps steps) throws SQLException {
+    private static void setProgressHandler(Connection connection, Steps steps) throws SQLException {
         ProgressHandler.setHandler(connection, STEP_INSTRUCTIONS, steps);
     }
 
@@ -227,15 +227,15 @@ public final class DatabaseCopies {
      *
      * @param target a missing or empty file
      */
-    public static void condense(Connection source, Path target, Pace pace) throws IOException, SQLException {
-        requireRoom(condensedBytes(source), directoryOf(target));
+    public static void vacuumInto(Connection source, Path target, Throttle pace) throws IOException, SQLException {
+        requireSpace(vacuumedBytes(source), directoryOf(target));
         try (PreparedStatement statement = source.prepareStatement("VACUUM INTO ?");
-                SyncedGrowth growth = SyncedGrowth.of(target)) {
+                IncrementalSync growth = IncrementalSync.of(target)) {
             Steps steps = new Steps(() -> {
-                growth.look();
+                growth.syncIfDue();
                 pace.step();
             });
-            during(source, steps);
+            setProgressHandler(source, steps);
             statement.setString(1, target.toAbsolutePath().toString());
             execute(statement, steps);
         } finally {
@@ -247,7 +247,7 @@ public final class DatabaseCopies {
      * Estimates the size of a vacuumed copy. Free pages are excluded: after a restore they can be as large as the
      * backup.
      */
-    static long condensedBytes(Connection source) throws SQLException {
+    static long vacuumedBytes(Connection source) throws SQLException {
         return new DatabasePages(source).size().inUseBytes();
     }
 
@@ -273,7 +273,7 @@ public final class DatabaseCopies {
      * @throws CorruptDatabaseException if a B-tree is corrupt
      */
     public static void checkTrees(Connection connection) throws SQLException {
-        if (SqliteDatabase.number(
+        if (SqliteDatabase.queryLong(
                         connection, "SELECT count(*) FROM sqlite_schema WHERE type = 'table' AND rootpage = 0")
                 == 0) {
             check(connection, "1");
@@ -283,7 +283,7 @@ public final class DatabaseCopies {
         for (String table : tables(connection)) {
             String name = table.replace("\"", "\"\"");
             if (LIKE_A_NUMBER.matcher(table).lookingAt()) {
-                SqliteDatabase.number(connection, "SELECT count(*) FROM \"" + name + "\" NOT INDEXED");
+                SqliteDatabase.queryLong(connection, "SELECT count(*) FROM \"" + name + "\" NOT INDEXED");
             } else {
                 check(connection, '"' + name + '"');
             }

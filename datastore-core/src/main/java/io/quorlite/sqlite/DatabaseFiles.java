@@ -28,7 +28,7 @@ public final class DatabaseFiles {
     private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
     /** The suffix of a file that is being copied from another file system, and may be incomplete. */
-    private static final String COMING = ".coming";
+    private static final String PARTIAL_SUFFIX = ".coming";
 
     /**
      * The offset of the read version in SQLite's file header. See
@@ -44,7 +44,7 @@ public final class DatabaseFiles {
      * Returns whether the file is in WAL mode, so that a {@code -wal} file shows when it is open. In other modes, no
      * file shows that.
      */
-    public static boolean isForWal(Path file) throws IOException {
+    public static boolean isWalMode(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] header = in.readNBytes(READ_VERSION_AT + 1);
             return header.length > READ_VERSION_AT && header[READ_VERSION_AT] == READ_VERSION_OF_WAL;
@@ -57,12 +57,12 @@ public final class DatabaseFiles {
     }
 
     /** Returns the directory of the SQL databases that belong to the key-value database {@code file}. */
-    public static Path numberedBeside(Path file) {
+    public static Path sqlDirectory(Path file) {
         return file.resolveSibling("sql");
     }
 
     /** Returns the path of the database with this id in {@code directory}. */
-    public static Path numbered(Path directory, long id) {
+    public static Path sqlFile(Path directory, long id) {
         return directory.resolve(Long.toHexString(id) + ".db");
     }
 
@@ -76,7 +76,7 @@ public final class DatabaseFiles {
         try {
             Files.move(copy, decided, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException otherFileSystem) {
-            Path near = sibling(file, COMING);
+            Path near = sibling(file, PARTIAL_SUFFIX);
             Files.copy(copy, near, StandardCopyOption.REPLACE_EXISTING);
             sync(near);
             Files.move(near, decided, StandardCopyOption.ATOMIC_MOVE);
@@ -93,7 +93,7 @@ public final class DatabaseFiles {
 
     /** Completes an interrupted replacement that had reached its commit point. Must be called before every open. */
     static void finishInstall(Path file) throws IOException {
-        Files.deleteIfExists(sibling(file, COMING)); // a partial copy from before the commit point
+        Files.deleteIfExists(sibling(file, PARTIAL_SUFFIX)); // a partial copy from before the commit point
         Path decided = sibling(file, ".install");
         if (!Files.exists(decided)) {
             return;

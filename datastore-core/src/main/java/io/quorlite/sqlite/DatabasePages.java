@@ -29,7 +29,7 @@ public final class DatabasePages {
      * Sets the page size and auto-vacuum mode. Must precede the first page write, such as the switch to WAL mode, which
      * fixes both.
      */
-    static void settle(Connection connection) throws SQLException {
+    static void configure(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("PRAGMA page_size = " + BYTES);
             statement.executeUpdate("PRAGMA auto_vacuum = INCREMENTAL");
@@ -38,7 +38,7 @@ public final class DatabasePages {
 
     /** Returns the database's page size. */
     static long bytes(Connection connection) throws SQLException {
-        return SqliteDatabase.number(connection, "PRAGMA page_size");
+        return SqliteDatabase.queryLong(connection, "PRAGMA page_size");
     }
 
     public long count() throws SQLException {

@@ -88,7 +88,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     public static <R> SqliteDatabase<R> open(Path path, Tables<R> tables, int readConnections, Caches caches)
             throws IOException {
         Path file = path.toAbsolutePath();
-        StoppedDatabase.forget(file);
+        StoppedDatabase.deleteTemporaryFiles(file);
         DatabaseFiles.finishInstall(file);
         SQLiteConnection writer = null;
         List<ReadConnection<R>> readers = new ArrayList<>();
@@ -151,12 +151,12 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     }
 
     static void prepare(Connection connection, Tables<?> tables) throws SQLException {
-        if (number(connection, "PRAGMA user_version") != 0
-                || number(connection, "SELECT count(*) FROM sqlite_schema") != 0) {
+        if (queryLong(connection, "PRAGMA user_version") != 0
+                || queryLong(connection, "SELECT count(*) FROM sqlite_schema") != 0) {
             tables.update(connection);
             return;
         }
-        DatabasePages.settle(connection);
+        DatabasePages.configure(connection);
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("BEGIN IMMEDIATE");
             tables.create(connection);
@@ -165,7 +165,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     }
 
     /** Runs a query and returns its single integer result. */
-    public static long number(Connection connection, String query) throws SQLException {
+    public static long queryLong(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             if (!row.next()) {

@@ -17,8 +17,8 @@ public final class StoppedDatabase {
 
     /** A read operation on a connection. */
     @FunctionalInterface
-    public interface Question<T> {
-        T ask(Connection connection) throws SQLException;
+    public interface Query<T> {
+        T run(Connection connection) throws SQLException;
     }
 
     private StoppedDatabase() {}
@@ -30,20 +30,20 @@ public final class StoppedDatabase {
      * @return the result; null if the file is missing or about to be replaced, or the file system does not support hard
      *     links
      */
-    public static <T> @Nullable T ask(Path file, Question<T> question) throws IOException {
+    public static <T> @Nullable T read(Path file, Query<T> question) throws IOException {
         if (!Files.exists(file) || Files.exists(DatabaseFiles.sibling(file, ".install"))) {
             return null;
         }
-        Path name = secondName(file);
+        Path name = linkPath(file);
         Path wal = DatabaseFiles.sibling(file, "-wal");
         try {
-            forget(file);
+            deleteTemporaryFiles(file);
             Files.createLink(name, file);
             if (Files.exists(wal)) {
                 Files.copy(wal, DatabaseFiles.sibling(name, "-wal"));
             }
             try (Connection connection = SqliteDatabase.connectReader(name, "")) {
-                return question.ask(connection);
+                return question.run(connection);
             }
         } catch (SQLException e) {
             throw new IOException("cannot read the database " + file, e);
@@ -51,7 +51,7 @@ public final class StoppedDatabase {
             log.warn("cannot inspect the database {}; only the Raft log can be inspected", file, e);
             return null;
         } finally {
-            forget(file);
+            deleteTemporaryFiles(file);
         }
     }
 
@@ -64,7 +64,7 @@ public final class StoppedDatabase {
      */
     public static void copy(Path file, Path target) throws IOException {
         IOException[] failure = new IOException[1];
-        Boolean done = ask(file, connection -> {
+        Boolean done = read(file, connection -> {
             try {
                 DatabaseCopies.copy((SQLiteConnection) connection, target);
             } catch (IOException e) {
@@ -84,14 +84,14 @@ public final class StoppedDatabase {
      * Returns the path of the temporary hard link. It is in the same directory, because the database may be on its own
      * file system.
      */
-    private static Path secondName(Path file) {
+    private static Path linkPath(Path file) {
         return DatabaseFiles.sibling(file, ".looked-at");
     }
 
-    /** Deletes the temporary files of {@link #ask}, which remain if the process is killed. */
-    static void forget(Path file) throws IOException {
+    /** Deletes the temporary files of {@link #read}, which remain if the process is killed. */
+    static void deleteTemporaryFiles(Path file) throws IOException {
         for (String suffix : new String[] {"", "-wal", "-shm"}) {
-            Files.deleteIfExists(DatabaseFiles.sibling(secondName(file), suffix));
+            Files.deleteIfExists(DatabaseFiles.sibling(linkPath(file), suffix));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.quorlite.statemachine;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
-import io.quorlite.auth.RequestRights;
+import io.quorlite.auth.RequestAuthorizer;
 import io.quorlite.auth.Rights;
 import io.quorlite.command.Command;
 import io.quorlite.lease.LeaseTable;
@@ -29,12 +29,12 @@ final class AccessControl {
      *
      * @throws AuthException if the caller lacks a required permission
      */
-    Command allowed(Command command) {
-        if (command instanceof Command.By by) {
+    Command authorize(Command command) {
+        if (command instanceof Command.Authenticated by) {
             require(state.rights(by.caller()), by.command());
             return by.command();
         }
-        if (state.isEnabled() && Command.By.isClients(command)) {
+        if (state.isEnabled() && Command.Authenticated.isClientCommand(command)) {
             require(state.rights(Caller.NOBODY), command);
         }
         return command;
@@ -42,9 +42,9 @@ final class AccessControl {
 
     private void require(Rights rights, Command command) {
         if (command instanceof Command.Write write) {
-            RequestRights.require(rights, write.txn(), leases);
+            RequestAuthorizer.require(rights, write.txn(), leases);
         } else if (command instanceof Command.LeaseRevoke revoke) {
-            RequestRights.requireLease(rights, revoke.id(), leases);
+            RequestAuthorizer.requireLease(rights, revoke.id(), leases);
         } else if (command instanceof Command.Compact) {
             rights.requireRoot();
         } else {

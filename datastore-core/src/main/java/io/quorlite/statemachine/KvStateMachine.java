@@ -3,8 +3,8 @@ package io.quorlite.statemachine;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.command.Command;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.RestoreStep;
-import io.quorlite.command.SqlRound;
 import io.quorlite.lease.Lease;
 import io.quorlite.lease.LeaseTable;
 import io.quorlite.mvcc.AppliedTxn;
@@ -41,7 +41,7 @@ public final class KvStateMachine {
     private final TxnEvaluator evaluator;
     private final StateHash hash;
     private final RestoreSteps restore;
-    private final SqlRounds rounds;
+    private final CommitGroupCounts commitGroups;
 
     private KvStateMachine(
             KeySpace keys,
@@ -60,7 +60,7 @@ public final class KvStateMachine {
         this.evaluator = new TxnEvaluator(keys, leases);
         this.hash = new StateHash(stateHash);
         this.restore = new RestoreSteps(stagingStore, keys, hash);
-        this.rounds = new SqlRounds(recordStore, records, hash);
+        this.commitGroups = new CommitGroupCounts(recordStore, records, hash);
     }
 
     /**
@@ -88,7 +88,7 @@ public final class KvStateMachine {
 
     private Outcome apply(Command command, ResultMemory.Budget budget) {
         try {
-            return dispatch(access.allowed(command), budget);
+            return dispatch(access.authorize(command), budget);
         } catch (AuthException denied) {
             return new Outcome.Denied(denied);
         } catch (MvccException refused) {
@@ -104,13 +104,13 @@ public final class KvStateMachine {
     /** Applies a command of an entry of {@code term}. The budget limits the rows in the outcome, and has no effect on the state. */
     public Outcome apply(Command command, long term, ResultMemory.Budget budget) {
         if (command instanceof Command.InTerm bound) {
-            return bound.term() == term ? applyOwn(bound.command(), budget) : new Outcome.Overtaken();
+            return bound.term() == term ? applyLeaderCommand(bound.command(), budget) : new Outcome.WrongTerm();
         }
         return apply(command, budget);
     }
 
     /** Applies a command that the leader issued itself. It has no caller, so it is not authorized. */
-    private Outcome applyOwn(Command command, ResultMemory.Budget budget) {
+    private Outcome applyLeaderCommand(Command command, ResultMemory.Budget budget) {
         try {
             return dispatch(command, budget);
         } catch (MvccException refused) {
@@ -147,13 +147,13 @@ public final class KvStateMachine {
     }
 
     /** Returns the number of commit groups of each SQL database, by database id. Apply thread only. */
-    public SortedMap<Long, Long> sqlRounds() {
-        return rounds.counts();
+    public SortedMap<Long, Long> commitGroupCounts() {
+        return commitGroups.counts();
     }
 
     /** Returns a counter that changes whenever an SQL database is created or dropped. Apply thread only. */
     public long sqlChanges() {
-        return rounds.changes();
+        return commitGroups.changes();
     }
 
     /** Returns the running hash of everything applied so far, which must be stored with the state. */
@@ -186,8 +186,8 @@ public final class KvStateMachine {
         if (command instanceof Command.Login login) {
             return access.login(login);
         }
-        if (command instanceof SqlRound round) {
-            return rounds.order(round);
+        if (command instanceof CommitGroup round) {
+            return commitGroups.order(round);
         }
         throw new AssertionError(command);
     }
@@ -272,12 +272,12 @@ public final class KvStateMachine {
         SystemRecord written = records.change(change);
         if (written == null) {
             access.deleted(change.name());
-            rounds.deleted(change.name());
+            commitGroups.deleted(change.name());
             recordStore.deleteRecord(change.name());
             hash.recordDeleted(change.name());
         } else {
             access.saved(written);
-            rounds.saved(written);
+            commitGroups.saved(written);
             recordStore.saveRecord(written);
             hash.recordSaved(written);
         }

@@ -2,7 +2,7 @@ package io.quorlite.statemachine;
 
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Caller;
-import io.quorlite.command.SqlRound;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.lease.Lease;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
@@ -22,8 +22,8 @@ public sealed interface Outcome
                 Outcome.Staged,
                 Outcome.Loading,
                 Outcome.LoggedIn,
-                Outcome.RoundOrdered,
-                Outcome.Overtaken,
+                Outcome.CommitGroupOrdered,
+                Outcome.WrongTerm,
                 Outcome.Denied,
                 Outcome.Refused {
 
@@ -94,13 +94,13 @@ public sealed interface Outcome
      * A commit group of an SQL database was ordered in the log. That database applies it separately and determines its
      * effect.
      */
-    record RoundOrdered(SqlRound round) implements Outcome {}
+    record CommitGroupOrdered(CommitGroup round) implements Outcome {}
 
     /** The caller was not authorized; nothing was changed. */
     record Denied(AuthException reason) implements Outcome {}
 
     /** The command was bound to another term; nothing was changed. */
-    record Overtaken() implements Outcome {}
+    record WrongTerm() implements Outcome {}
 
     /** The command was rejected; nothing was changed. */
     record Refused(MvccException reason) implements Outcome {}

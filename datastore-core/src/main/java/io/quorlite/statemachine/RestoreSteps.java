@@ -31,7 +31,7 @@ final class RestoreSteps {
 
     Outcome apply(RestoreStep step) {
         Staging before = staging;
-        if (before != null && before.isDecided()) {
+        if (before != null && before.isMarkedForLoading()) {
             return new Outcome.Staged(false); // the load step came earlier in this same log entry
         }
         if (step instanceof RestoreStep.Begin begin) {
@@ -40,7 +40,7 @@ final class RestoreSteps {
         if (before == null || before.id() != step.id()) {
             return new Outcome.Staged(false);
         }
-        if (step instanceof RestoreStep.Piece piece) {
+        if (step instanceof RestoreStep.Chunk piece) {
             return add(piece, before);
         }
         if (step instanceof RestoreStep.Load load) {
@@ -66,7 +66,7 @@ final class RestoreSteps {
         return new Outcome.Staged(true);
     }
 
-    private Outcome add(RestoreStep.Piece piece, Staging before) {
+    private Outcome add(RestoreStep.Chunk piece, Staging before) {
         if (piece.offset() != before.staged()
                 || piece.data().isEmpty()
                 || piece.data().length() > before.bytes() - before.staged()) {
@@ -80,14 +80,14 @@ final class RestoreSteps {
     }
 
     private Outcome load(RestoreStep.Load load, Staging before) {
-        if (!before.isWhole()
+        if (!before.isComplete()
                 || before.hash() != load.hash()
                 || load.revision() < keys.currentRevision() + REVISIONS_LEFT_MIN
                 || load.revision() > Revision.MAIN_MAX / 2) {
             return new Outcome.Staged(false);
         }
-        Staging decided = before.decided(load.revision());
-        store.decideStaging(decided);
+        Staging decided = before.markedForLoading(load.revision());
+        store.markForLoading(decided);
         staging = decided;
         hash.staged(decided);
         return new Outcome.Loading(load.revision());

@@ -26,16 +26,16 @@ public record Staging(long id, long bytes, long staged, long hash, long revision
     }
 
     /** Returns a copy that is marked for loading at {@code newRevision}. */
-    Staging decided(long newRevision) {
+    Staging markedForLoading(long newRevision) {
         return new Staging(id, bytes, staged, hash, newRevision);
     }
 
-    public boolean isWhole() {
+    public boolean isComplete() {
         return staged == bytes;
     }
 
     /** Returns whether the backup is marked for loading, so that it will replace the store's data. */
-    public boolean isDecided() {
+    public boolean isMarkedForLoading() {
         return revision != 0;
     }
 }

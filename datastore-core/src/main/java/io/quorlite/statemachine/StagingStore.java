@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The storage interface for staging a backup during a restore into the running cluster. Chunks are written in the same
  * database transactions as the history, so every copy of the database includes them. Writer thread only.
  *
- * <p>After the backup is marked for loading ({@link Staging#isDecided}), it replaces the data when the store is next
+ * <p>After the backup is marked for loading ({@link Staging#isMarkedForLoading}), it replaces the data when the store is next
  * opened. The caller that commits the mark must reopen the store immediately.
  */
 public interface StagingStore {
@@ -30,7 +30,7 @@ public interface StagingStore {
     }
 
     /** Marks the staged backup for loading. */
-    default void decideStaging(Staging decided) {
+    default void markForLoading(Staging decided) {
         throw new UnsupportedOperationException();
     }
 

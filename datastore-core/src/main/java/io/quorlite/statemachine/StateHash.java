@@ -24,7 +24,7 @@ final class StateHash {
     private static final int RECORD_DELETED = 7;
     private static final int STAGED = 8;
     private static final int STAGING_DROPPED = 9;
-    private static final int SQL_ROUND = 10;
+    private static final int COMMIT_GROUP = 10;
 
     private final CRC32C crc = new CRC32C();
     private final byte[] numbers = new byte[7 * Long.BYTES];
@@ -65,8 +65,8 @@ final class StateHash {
         fold(STAGING_DROPPED, id, 0, 0);
     }
 
-    void round(long database, long sequence, long resultHash) {
-        fold(SQL_ROUND, database, sequence, resultHash);
+    void commitGroup(long database, long sequence, long resultHash) {
+        fold(COMMIT_GROUP, database, sequence, resultHash);
     }
 
     void recordSaved(SystemRecord record) {

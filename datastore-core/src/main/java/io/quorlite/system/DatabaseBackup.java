@@ -29,7 +29,7 @@ public final class DatabaseBackup {
      * Returns the commit group counts in {@code records}, by database id. Databases without any commit group are
      * omitted.
      */
-    public static SortedMap<Long, Long> rounds(List<SystemRecord> records) {
+    public static SortedMap<Long, Long> commitGroupCounts(List<SystemRecord> records) {
         TreeMap<Long, Long> rounds = new TreeMap<>();
         for (SystemRecord record : records) {
             if (record.name().startsWith(DatabaseRecord.COUNT_PREFIX)) {
@@ -73,7 +73,7 @@ public final class DatabaseBackup {
      * Returns the offset that a restore adds to the ids of the backup's databases, which is the last id that the store
      * has assigned. Ids are never reused, so no restored file gets the name of an existing one.
      */
-    public static long shift(List<SystemRecord> former) {
+    public static long idOffset(List<SystemRecord> former) {
         return former.stream()
                 .filter(record -> record.name().equals(DatabaseRecord.LAST_ID))
                 .mapToLong(record -> DatabaseRecord.decodeId(record.value()))
@@ -93,16 +93,17 @@ public final class DatabaseBackup {
         if (names.isEmpty()) {
             return former;
         }
-        SortedMap<Long, Long> rounds = rounds(backup);
-        long shift = shift(former);
-        List<SystemRecord> restored = new ArrayList<>(
-                former.stream().filter(record -> !isOneOf(record.name())).toList());
+        SortedMap<Long, Long> rounds = commitGroupCounts(backup);
+        long shift = idOffset(former);
+        List<SystemRecord> restored = new ArrayList<>(former.stream()
+                .filter(record -> !isDatabaseRecord(record.name()))
+                .toList());
         names.forEach((id, name) -> {
             DatabaseRecord database = new DatabaseRecord(name, id + shift);
             restored.add(new SystemRecord(DatabaseRecord.recordOf(name), database.value(), 1));
             addCount(restored, database.id(), rounds.getOrDefault(id, 0L));
         });
-        long last = Math.max(shift(backup), names.lastKey()) + shift;
+        long last = Math.max(idOffset(backup), names.lastKey()) + shift;
         long version = former.stream()
                 .filter(record -> record.name().equals(DatabaseRecord.LAST_ID))
                 .mapToLong(SystemRecord::version)
@@ -112,7 +113,7 @@ public final class DatabaseBackup {
         return restored;
     }
 
-    private static boolean isOneOf(String name) {
+    private static boolean isDatabaseRecord(String name) {
         return name.startsWith(DatabaseRecord.PREFIX)
                 || name.startsWith(DatabaseRecord.COUNT_PREFIX)
                 || name.equals(DatabaseRecord.LAST_ID);

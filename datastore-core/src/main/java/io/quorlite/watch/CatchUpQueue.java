@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: if a stream has a watch that is waiting to catch up, one of the following holds.
  *
  * <ul>
- *   <li>The stream is in {@link #turns}.
+ *   <li>The stream is in {@link #streams}.
  *   <li>A catch-up round for the stream is in flight and will offer it again when it finishes, so a stream never starts
  *       two rounds at once.
  *   <li>Its sink was not ready at the last check, and the sink's owner will call {@link WatchStream#sinkReady}.
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatchUpQueue {
     private final WatchLimits limits;
-    private final Set<HubStream> turns = new LinkedHashSet<>();
+    private final Set<HubStream> streams = new LinkedHashSet<>();
 
     CatchUpQueue(WatchLimits limits) {
         this.limits = limits;
@@ -35,18 +35,18 @@ final class CatchUpQueue {
      */
     void offer(HubStream stream) {
         if (stream.hasWaiting() && !stream.isClosed() && stream.isReady()) {
-            turns.add(stream);
+            streams.add(stream);
         } else {
-            turns.remove(stream);
+            streams.remove(stream);
         }
     }
 
     void remove(HubStream stream) {
-        turns.remove(stream);
+        streams.remove(stream);
     }
 
     int size() {
-        return turns.size();
+        return streams.size();
     }
 
     /**
@@ -55,17 +55,17 @@ final class CatchUpQueue {
      * first those of the same stream, then those of the following streams.
      */
     @Nullable CatchUpRound next(long revision) {
-        if (turns.isEmpty()) {
+        if (streams.isEmpty()) {
             return null;
         }
-        HubStream first = turns.iterator().next();
-        turns.remove(first);
+        HubStream first = streams.iterator().next();
+        streams.remove(first);
         Watcher head = firstWaiting(first);
         long from = head.next;
         long to = Math.min(revision, from + limits.catchUpRevisionsMax() - 1);
         List<Watcher> chosen = new ArrayList<>();
         int looks = choose(first, from, to, limits.catchUpWatchersMax(), chosen);
-        for (Iterator<HubStream> others = turns.iterator(); looks > 0 && others.hasNext(); ) {
+        for (Iterator<HubStream> others = streams.iterator(); looks > 0 && others.hasNext(); ) {
             HubStream other = others.next();
             looks = choose(other, from, to, looks, chosen);
             if (!other.hasWaiting()) {

@@ -134,7 +134,7 @@ final class HubStream implements WatchStream {
     }
 
     /** Moves a lagging {@code watcher} to the end of the queue. */
-    void yieldTurn(Watcher watcher) {
+    void moveToBack(Watcher watcher) {
         lagging.remove(watcher);
         lagging.add(watcher);
     }
@@ -166,14 +166,14 @@ final class HubStream implements WatchStream {
     }
 
     void deliver(WatchMessage message) {
-        tell(() -> sink.deliver(message));
+        notifySink(() -> sink.deliver(message));
     }
 
     void deny(long watchId, RuntimeException reason, long revision) {
-        tell(() -> sink.denied(watchId, reason, revision));
+        notifySink(() -> sink.denied(watchId, reason, revision));
     }
 
-    private void tell(Runnable message) {
+    private void notifySink(Runnable message) {
         if (broken != null || closed) {
             return;
         }

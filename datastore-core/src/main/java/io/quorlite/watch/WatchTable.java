@@ -116,7 +116,7 @@ final class WatchTable {
             return false;
         }
         stream.deliver(new WatchMessage.Events(watcher.id, headerRevision, watcher.request.prevKv(), events));
-        watcher.heardSinceTick = true;
+        watcher.sentEventsSinceTick = true;
         eventsSent += events.size();
         return true;
     }
@@ -321,7 +321,7 @@ final class WatchTable {
             slowWatchers--;
             join(watcher);
         } else {
-            watcher.stream.yieldTurn(watcher);
+            watcher.stream.moveToBack(watcher);
         }
     }
 
@@ -369,10 +369,10 @@ final class WatchTable {
 
     void sendPeriodicProgress() {
         for (Watcher watcher : progressNotified) {
-            if (watcher.state == Watcher.State.LIVE && !watcher.heardSinceTick && watcher.stream.isReady()) {
+            if (watcher.state == Watcher.State.LIVE && !watcher.sentEventsSinceTick && watcher.stream.isReady()) {
                 watcher.stream.deliver(new WatchMessage.Progress(watcher.id, revision));
             }
-            watcher.heardSinceTick = false;
+            watcher.sentEventsSinceTick = false;
         }
         streams.forEach(queue::offer); // recovers if a sink's owner failed to call sinkReady
         dropBroken();

@@ -32,7 +32,7 @@ final class Watcher {
     State state = State.ENDED;
 
     /** Whether events were sent since the last progress tick, in which case the next notification is skipped. */
-    boolean heardSinceTick;
+    boolean sentEventsSinceTick;
 
     Watcher(HubStream stream, long id, WatchRequest request, long next) {
         this.stream = stream;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AuthBackupTest {
     private static final SystemRecord TOKEN = new SystemRecord("token/a", Bytes.utf8("secret"), 3);
 
-    private static List<SystemRecord> records(Accounts accounts) {
+    private static List<SystemRecord> records(AuthFixture accounts) {
         List<SystemRecord> records = new ArrayList<>(accounts.records.list(""));
         records.add(TOKEN);
         return records;
@@ -22,15 +22,15 @@ class AuthBackupTest {
 
     @Test
     void backupContainsOnlyAuthRecords() {
-        assertThat(AuthBackup.of(records(Accounts.enabled())))
+        assertThat(AuthBackup.of(records(AuthFixture.enabled())))
                 .extracting(SystemRecord::name)
                 .containsExactly("auth/state", "auth/user/root");
     }
 
     @Test
     void restoreReplacesUsersAndInvalidatesLogins() {
-        Accounts then = Accounts.enabled().apply(AuthChange.addUser("alice", "old"));
-        Accounts now = Accounts.enabled().apply(AuthChange.addUser("bob", "bob's"));
+        AuthFixture then = AuthFixture.enabled().apply(AuthChange.addUser("alice", "old"));
+        AuthFixture now = AuthFixture.enabled().apply(AuthChange.addUser("bob", "bob's"));
         now.apply(AuthChange.addUser("alice", "new")).apply(AuthChange.changePassword("alice", "newer"));
         Caller before = now.caller("alice");
         SystemTxn planned = AuthChange.addUser("carol", null).on(now.state).orElseThrow();
@@ -48,7 +48,7 @@ class AuthBackupTest {
     /** Otherwise, restoring a backup that predates the users would disable authentication. */
     @Test
     void restoreKeepsUsersIfBackupHasNoAuthState() {
-        List<SystemRecord> now = records(Accounts.enabled());
+        List<SystemRecord> now = records(AuthFixture.enabled());
 
         assertThat(AuthBackup.restored(now, List.of())).isEqualTo(now);
     }

@@ -24,7 +24,7 @@ class AuthChangesPropertyTest {
     private static final List<String> KEYS = List.of("k", "l", "m", "n");
     private static final int STEPS = 60;
 
-    private final Accounts accounts = new Accounts();
+    private final AuthFixture accounts = new AuthFixture();
     /** The model's roles for each user. The next field has the readable keys for each role. */
     private final TreeMap<String, TreeSet<String>> users = new TreeMap<>();
 
@@ -66,7 +66,7 @@ class AuthChangesPropertyTest {
                 known(users, user).remove(role);
             }
             case 5, 6 -> {
-                accounts.apply(AuthChange.grantPermission(role, Accounts.permission(Access.READ, key, "")));
+                accounts.apply(AuthChange.grantPermission(role, AuthFixture.permission(Access.READ, key, "")));
                 known(roles, role).add(key);
             }
             case 7 -> {

@@ -16,7 +16,7 @@ class AuthStateTest {
 
     @Test
     void allowsEverythingWhileDisabledAndRequiresRootToEnable() {
-        Accounts accounts = new Accounts().apply(AuthChange.addUser("alice", "hash"));
+        AuthFixture accounts = new AuthFixture().apply(AuthChange.addUser("alice", "hash"));
 
         assertThatCode(() -> accounts.state.rights(Caller.NOBODY).requireRoot()).doesNotThrowAnyException();
         assertThat(accounts.state.revision()).isEqualTo(2); // starts at 1, as in etcd
@@ -27,12 +27,12 @@ class AuthStateTest {
 
     @Test
     void userHasUnionOfRolePermissions() {
-        Accounts accounts = Accounts.enabled()
+        AuthFixture accounts = AuthFixture.enabled()
                 .apply(AuthChange.addUser("alice", "hash"))
                 .apply(AuthChange.addRole("first"))
                 .apply(AuthChange.addRole("second"))
-                .apply(AuthChange.grantPermission("first", Accounts.permission(Access.READ, "a", "m")))
-                .apply(AuthChange.grantPermission("second", Accounts.permission(Access.READWRITE, "m", "z")))
+                .apply(AuthChange.grantPermission("first", AuthFixture.permission(Access.READ, "a", "m")))
+                .apply(AuthChange.grantPermission("second", AuthFixture.permission(Access.READWRITE, "m", "z")))
                 .apply(AuthChange.grantRole("alice", "first"))
                 .apply(AuthChange.grantRole("alice", "second"));
         Rights rights = accounts.state.rights(accounts.caller("alice"));
@@ -48,7 +48,7 @@ class AuthStateTest {
 
     @Test
     void rejectsAnonymousAndUnknownCallersWithEtcdErrors() {
-        AuthState state = Accounts.enabled().state;
+        AuthState state = AuthFixture.enabled().state;
         Rights unknown = state.rights(new Caller.User("nobody we know", Long.MAX_VALUE));
 
         refused(Kind.USER_NAME_EMPTY, () -> state.rights(Caller.NOBODY).requireRead(KEY));
@@ -60,13 +60,13 @@ class AuthStateTest {
 
     @Test
     void recreatedRoleIsNotGrantedToFormerHolders() {
-        Accounts accounts = Accounts.enabled()
+        AuthFixture accounts = AuthFixture.enabled()
                 .apply(AuthChange.addRole("readers"))
                 .apply(AuthChange.addUser("alice", "hash"))
                 .apply(AuthChange.grantRole("alice", "readers"))
                 .apply(AuthChange.deleteRole("readers"))
                 .apply(AuthChange.addRole("readers"))
-                .apply(AuthChange.grantPermission("readers", Accounts.permission(Access.READ, "k", "")));
+                .apply(AuthChange.grantPermission("readers", AuthFixture.permission(Access.READ, "k", "")));
 
         assertThat(accounts.state.rolesOf("alice")).isEmpty();
         refused(
@@ -80,7 +80,7 @@ class AuthStateTest {
 
     @Test
     void rootRoleNeedNotExistAndCannotBeRemovedWhileAuthIsEnabled() {
-        Accounts accounts = Accounts.enabled().apply(AuthChange.addRole("root"));
+        AuthFixture accounts = AuthFixture.enabled().apply(AuthChange.addRole("root"));
 
         refused(Kind.INVALID_AUTH_CHANGE, () -> accounts.apply(AuthChange.deleteRole("root")));
         refused(Kind.INVALID_AUTH_CHANGE, () -> accounts.apply(AuthChange.deleteUser("root")));
@@ -94,7 +94,7 @@ class AuthStateTest {
 
     @Test
     void loginIsInvalidAfterPasswordChangeUserRecreationOrReenabling() {
-        Accounts accounts = Accounts.enabled().apply(AuthChange.addUser("alice", "hash"));
+        AuthFixture accounts = AuthFixture.enabled().apply(AuthChange.addUser("alice", "hash"));
         Caller before = accounts.caller("alice");
 
         accounts.apply(AuthChange.addUser("bob", "hash"));
@@ -115,7 +115,7 @@ class AuthStateTest {
     @Test
     void namesMayHaveAnyCharacters() {
         String odd = "Zoë % \n/root\u0000 🙂";
-        Accounts accounts = new Accounts()
+        AuthFixture accounts = new AuthFixture()
                 .apply(AuthChange.addRole(odd))
                 .apply(AuthChange.addUser(odd, null))
                 .apply(AuthChange.grantRole(odd, odd))
@@ -131,18 +131,19 @@ class AuthStateTest {
 
     @Test
     void grantReplacesPermissionForSameRange() {
-        Accounts accounts = new Accounts()
+        AuthFixture accounts = new AuthFixture()
                 .apply(AuthChange.addRole("r"))
-                .apply(AuthChange.grantPermission("r", Accounts.permission(Access.READWRITE, "a", "")))
-                .apply(AuthChange.grantPermission("r", Accounts.permission(Access.READWRITE, "a", "b")))
-                .apply(AuthChange.grantPermission("r", Accounts.permission(Access.READ, "a", "b")));
+                .apply(AuthChange.grantPermission("r", AuthFixture.permission(Access.READWRITE, "a", "")))
+                .apply(AuthChange.grantPermission("r", AuthFixture.permission(Access.READWRITE, "a", "b")))
+                .apply(AuthChange.grantPermission("r", AuthFixture.permission(Access.READ, "a", "b")));
 
         assertThat(accounts.state.permissionsOf("r"))
                 .containsExactly(
-                        Accounts.permission(Access.READWRITE, "a", ""), Accounts.permission(Access.READ, "a", "b"));
+                        AuthFixture.permission(Access.READWRITE, "a", ""),
+                        AuthFixture.permission(Access.READ, "a", "b"));
         refused(
                 Kind.INVALID_AUTH_CHANGE,
-                () -> accounts.apply(AuthChange.grantPermission("r", Accounts.permission(Access.READ, "b", "a"))));
+                () -> accounts.apply(AuthChange.grantPermission("r", AuthFixture.permission(Access.READ, "b", "a"))));
         refused(
                 Kind.PERMISSION_NOT_GRANTED,
                 () -> accounts.apply(AuthChange.revokePermission("r", Bytes.utf8("a"), Bytes.utf8("c"))));

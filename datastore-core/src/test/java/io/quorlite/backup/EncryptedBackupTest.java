@@ -7,7 +7,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -82,7 +82,7 @@ class EncryptedBackupTest {
             damaged[at] ^= 1;
             assertDamaged(damaged, decrypted);
         }
-        int piece = (1 << 16) + PieceCipher.TAG_BYTES;
+        int piece = (1 << 16) + ChunkCipher.TAG_BYTES;
         assertDamaged(Arrays.copyOf(whole, head + 2 * piece), decrypted); // truncated at a chunk boundary
         assertDamaged(Arrays.copyOf(whole, head), decrypted);
         byte[] swapped = whole.clone();
@@ -116,9 +116,10 @@ class EncryptedBackupTest {
         List<String> names = IntStream.range(0, 1_000)
                 .mapToObj(i -> "tenant-" + new UUID(i, i))
                 .toList();
-        EncryptedHead head = new EncryptedHead(BackupFile.read(backup).with(names, List.of()), 1, 1, "00", "00");
+        EncryptionHeader head = new EncryptionHeader(BackupFile.read(backup).with(names, List.of()), 1, 1, "00", "00");
 
-        assertThat(EncryptedHead.read(new ByteArrayInputStream(head.bytes()))).isEqualTo(head);
+        assertThat(EncryptionHeader.read(new ByteArrayInputStream(head.bytes())))
+                .isEqualTo(head);
     }
 
     private Passphrase passphrase(byte[] content) throws IOException {
@@ -132,8 +133,8 @@ class EncryptedBackupTest {
         Passphrase wrong = passphrase("\u00f6".repeat(16).getBytes(StandardCharsets.ISO_8859_1));
         TestEncryption.encrypt(backup, file, right);
 
-        EncryptedBackup.check(file, right, Pace.full());
-        assertThatThrownBy(() -> EncryptedBackup.check(file, wrong, Pace.full()))
+        EncryptedBackup.check(file, right, Throttle.none());
+        assertThatThrownBy(() -> EncryptedBackup.check(file, wrong, Throttle.none()))
                 .isInstanceOf(WrongPassphraseException.class);
     }
 
@@ -143,7 +144,7 @@ class EncryptedBackupTest {
         Passphrase marked = passphrase("\uFEFFcorrect horse battery staple\r\n".getBytes(Charset.forName(charset)));
 
         assertThat(marked.text()).isEqualTo("correct horse battery staple");
-        EncryptedBackup.check(encrypted, marked, Pace.full());
+        EncryptedBackup.check(encrypted, marked, Throttle.none());
     }
 
     @Test
@@ -154,9 +155,9 @@ class EncryptedBackupTest {
     }
 
     private void assertOpens(String textOfRelease02, Passphrase given) throws IOException {
-        String check = EncryptedHead.secret(textOfRelease02, "00", 1).check();
+        String check = EncryptionHeader.secret(textOfRelease02, "00", 1).check();
 
-        assertThat(new EncryptedHead(BackupFile.read(backup), 1, 1, "00", check)
+        assertThat(new EncryptionHeader(BackupFile.read(backup), 1, 1, "00", check)
                         .secret(given)
                         .check())
                 .isEqualTo(check);

@@ -10,7 +10,7 @@ import io.quorlite.lease.Lease;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Revision;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -167,7 +167,7 @@ class EtcdSnapshotTest {
             }
             database.finish();
         }
-        EtcdHash.put(snapshot, Pace.full());
+        EtcdHash.append(snapshot, Throttle.none());
     }
 
     private List<KeyValue> history() throws IOException {

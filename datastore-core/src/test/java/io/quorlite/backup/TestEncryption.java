@@ -1,6 +1,6 @@
 package io.quorlite.backup;
 
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -12,6 +12,6 @@ public final class TestEncryption {
 
     /** Encrypts {@code backup} into the new file {@code encrypted}. */
     public static void encrypt(Path backup, Path encrypted, Passphrase passphrase) throws IOException {
-        EncryptedBackup.encrypt(backup, encrypted, passphrase, Pace.full(), ITERATIONS);
+        EncryptedBackup.encrypt(backup, encrypted, passphrase, Throttle.none(), ITERATIONS);
     }
 }

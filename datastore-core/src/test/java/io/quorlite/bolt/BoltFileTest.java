@@ -54,7 +54,7 @@ class BoltFileTest {
             assertThat(read.length()).isEqualTo(Files.size(file)).isPositive();
             assertThat(read.visit("missing", (key, value) -> {})).isFalse();
         }
-        assertThat(BoltFile.isOne(Arrays.copyOf(Files.readAllBytes(file), BoltFile.HEAD_LENGTH)))
+        assertThat(BoltFile.isBoltFile(Arrays.copyOf(Files.readAllBytes(file), BoltFile.HEAD_LENGTH)))
                 .isTrue();
     }
 
@@ -102,7 +102,7 @@ class BoltFileTest {
         byte[] whole = Files.readAllBytes(file);
         for (int length : new int[] {0, 10, 100, PAGE_SIZE, 3 * PAGE_SIZE, whole.length - 1}) {
             Files.write(file, Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> read("entries")).isInstanceOf(DamagedBoltException.class);
+            assertThatThrownBy(() -> read("entries")).isInstanceOf(CorruptBoltException.class);
         }
     }
 
@@ -117,18 +117,18 @@ class BoltFileTest {
         int branch = firstBranch(whole);
         for (long target : new long[] {branch / PAGE_SIZE, 0, 1, -1, Long.MAX_VALUE, 1_000_000}) {
             byte[] damaged = whole.clone();
-            little(damaged).putLong(branch + Page.HEADER_LENGTH + 8, target);
+            little(damaged).putLong(branch + BoltPage.HEADER_LENGTH + 8, target);
             Files.write(file, damaged);
             assertThatThrownBy(() -> read("entries"))
                     .as("pointing to %d", target)
-                    .isInstanceOf(DamagedBoltException.class);
+                    .isInstanceOf(CorruptBoltException.class);
         }
     }
 
     private static int firstBranch(byte[] content) {
         for (int page = 2 * PAGE_SIZE; page < content.length; page += PAGE_SIZE) {
             if (little(content).getLong(page) == page / PAGE_SIZE
-                    && little(content).getShort(page + 8) == Page.BRANCH) {
+                    && little(content).getShort(page + 8) == BoltPage.BRANCH) {
                 return page;
             }
         }
@@ -140,7 +140,7 @@ class BoltFileTest {
     }
 
     /**
-     * A randomly corrupted file must be read to its end or rejected with a {@code DamagedBoltException}, in bounded
+     * A randomly corrupted file must be read to its end or rejected with a {@code CorruptBoltException}, in bounded
      * time.
      */
     @Test
@@ -162,7 +162,7 @@ class BoltFileTest {
             Files.write(file, damaged);
             try (BoltFile read = BoltFile.open(file)) {
                 read.visit("entries", (key, value) -> {});
-            } catch (DamagedBoltException expected) {
+            } catch (CorruptBoltException expected) {
                 refused++;
             }
         }

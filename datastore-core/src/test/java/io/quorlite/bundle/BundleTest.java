@@ -69,7 +69,7 @@ class BundleTest {
             if (length == first.length) {
                 assertThat(read().parts()).isEmpty();
             } else {
-                assertThatThrownBy(this::read).as("cut at %s", length).isInstanceOf(DamagedBundleException.class);
+                assertThatThrownBy(this::read).as("cut at %s", length).isInstanceOf(CorruptBundleException.class);
             }
         }
     }
@@ -83,7 +83,7 @@ class BundleTest {
             Files.write(file, changed);
             assertThatThrownBy(() -> read().verify(file, () -> {}))
                     .as("changed at %s", at)
-                    .isInstanceOf(DamagedBundleException.class);
+                    .isInstanceOf(CorruptBundleException.class);
         }
     }
 

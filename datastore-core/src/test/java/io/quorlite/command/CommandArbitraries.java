@@ -72,13 +72,13 @@ public final class CommandArbitraries {
         Arbitrary<Long> numbers = Arbitraries.of(0L, 3L, Long.MAX_VALUE);
         return Arbitraries.oneOf(
                 Combinators.combine(ids, numbers).as(RestoreStep.Begin::new),
-                Combinators.combine(ids, numbers, values()).as(RestoreStep.Piece::new),
+                Combinators.combine(ids, numbers, values()).as(RestoreStep.Chunk::new),
                 Combinators.combine(ids, numbers, numbers).as(RestoreStep.Load::new),
                 ids.map(RestoreStep.Drop::new));
     }
 
     /** Generates commit groups of an SQL database, with every kind of value. */
-    public static Arbitrary<Command> sqlRounds() {
+    public static Arbitrary<Command> commitGroups() {
         Arbitrary<SqlValue> values = Arbitraries.oneOf(
                 Arbitraries.just(SqlValue.NULL),
                 Arbitraries.longs().map(SqlValue.Int::new),
@@ -86,8 +86,8 @@ public final class CommandArbitraries {
                 Arbitraries.of("", "x", "Zo\u00eb\0").map(SqlValue.Text::new),
                 values().map(SqlValue.Blob::new));
         Arbitrary<Long> numbers = Arbitraries.of(0L, 3L, Long.MAX_VALUE);
-        Arbitrary<SqlStatement.Memory> memories =
-                Combinators.combine(Arbitraries.longs(), numbers).as(SqlStatement.Memory::new);
+        Arbitrary<SqlStatement.SessionState> memories =
+                Combinators.combine(Arbitraries.longs(), numbers).as(SqlStatement.SessionState::new);
         Arbitrary<SqlStatement> statements = Combinators.combine(
                         Arbitraries.of("DELETE FROM t", "INSERT INTO t VALUES (?)"),
                         numbers,
@@ -109,11 +109,11 @@ public final class CommandArbitraries {
                         Arbitraries.of(true, false),
                         numbers,
                         transactions.list().ofMaxSize(3))
-                .as(SqlRound::new);
+                .as(CommitGroup::new);
     }
 
     /** Generates commands that populate an empty store: one lease, and keys with and without that lease. */
-    public static Arbitrary<List<Command>> beginnings() {
+    public static Arbitrary<List<Command>> initialCommands() {
         Arbitrary<Command> puts = Combinators.combine(keys(), values(), Arbitraries.of(0L, 0L, 1L))
                 .as((key, value, lease) -> new Command.Write(Txn.of(Op.Put.of(key, value, lease))));
         return puts.list().ofMinSize(3).ofMaxSize(9).map(filling -> {

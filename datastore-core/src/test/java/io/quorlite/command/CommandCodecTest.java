@@ -64,21 +64,21 @@ class CommandCodecTest {
         for (int i = 0; i < entry.length; i++) {
             byte[] damaged = entry.clone();
             damaged[i] ^= (byte) (1 + Math.floorMod(seed + i, 255));
-            decodeOrRefuse(damaged);
+            decodeOrReject(damaged);
         }
     }
 
     @Property(tries = 2_000)
     void decodesOrRejectsRandomBytes(@ForAll byte[] garbage) {
-        decodeOrRefuse(garbage);
+        decodeOrReject(garbage);
         byte[] withHeader = new byte[garbage.length + 5];
         withHeader[0] = CommandCodec.VERSION;
         withHeader[4] = 3;
         System.arraycopy(garbage, 0, withHeader, 5, garbage.length);
-        decodeOrRefuse(withHeader);
+        decodeOrReject(withHeader);
     }
 
-    private static void decodeOrRefuse(byte[] bytes) {
+    private static void decodeOrReject(byte[] bytes) {
         try {
             assertThat(CommandCodec.decode(bytes)).isNotNull();
         } catch (MalformedCommandException refused) {
@@ -206,7 +206,7 @@ class CommandCodecTest {
                 "restore",
                 List.of(
                         proposal(new RestoreStep.Begin(-7, 300_000)),
-                        proposal(new RestoreStep.Piece(-7, 262_144, VALUE)),
+                        proposal(new RestoreStep.Chunk(-7, 262_144, VALUE)),
                         proposal(new RestoreStep.Load(-7, 0x7123456789abcdefL, 1_000_000_005)),
                         proposal(new RestoreStep.Drop(-7))));
         batches.put(
@@ -214,20 +214,20 @@ class CommandCodecTest {
                 List.of(proposal(new Command.SystemWrite(new SystemTxn(
                         List.of(new SystemTxn.Condition("token/3f2a", 3), new SystemTxn.Condition("node/1", 0)),
                         List.of(new SystemTxn.Change("token/3f2a", null), new SystemTxn.Change("node/1", VALUE)))))));
-        batches.put("sql-round", List.of(proposal(goldenRound())));
+        batches.put("sql-round", List.of(proposal(goldenCommitGroup())));
         batches.put("txn", List.of(proposal(new Command.Write(goldenTxn()))));
         Command put = new Command.Write(Txn.of(Op.Put.of(KEY, VALUE)));
         batches.put(
                 "users",
                 List.of(
-                        proposal(new Command.By(new Caller.User("Zo\u00eb", 300), put)),
-                        proposal(new Command.By(Caller.HOST, new Command.Compact(5))),
+                        proposal(new Command.Authenticated(new Caller.User("Zo\u00eb", 300), put)),
+                        proposal(new Command.Authenticated(Caller.HOST, new Command.Compact(5))),
                         proposal(new Command.Login("Zo\u00eb", 300, VALUE))));
         return batches;
     }
 
     /** Returns a commit group with every kind of value and every optional part. */
-    private static SqlRound goldenRound() {
+    private static CommitGroup goldenCommitGroup() {
         String insert = "INSERT INTO t VALUES (?, ?, ?, ?, ?)";
         List<SqlValue> values = List.of(
                 SqlValue.NULL,
@@ -236,9 +236,10 @@ class CommandCodecTest {
                 new SqlValue.Text("Zo\u00eb"),
                 new SqlValue.Blob(VALUE));
         SqlStatement plain = new SqlStatement(insert, 3, true, 0, null, 0, values);
-        SqlStatement failed = new SqlStatement(insert, 300, true, 1, new SqlStatement.Memory(-1, 2), 2067, values);
+        SqlStatement failed =
+                new SqlStatement(insert, 300, true, 1, new SqlStatement.SessionState(-1, 2), 2067, values);
         SqlStatement savepoint = new SqlStatement("SAVEPOINT s", 300, false, 0, null, 0, List.of());
-        return new SqlRound(
+        return new CommitGroup(
                 7,
                 300,
                 0x7123456789abcdefL,
@@ -287,11 +288,12 @@ class CommandCodecTest {
                 CommandArbitraries.commands(),
                 CommandArbitraries.systemWrites(),
                 CommandArbitraries.restoreSteps(),
-                CommandArbitraries.sqlRounds(),
+                CommandArbitraries.commitGroups(),
                 CommandArbitraries.systemWrites().map(write -> new Command.InTerm(5, write)),
                 CommandArbitraries.txns()
-                        .map(txn -> new Command.By(new Caller.User("alice", 5), new Command.Write(txn))),
-                Arbitraries.longs().map(lease -> new Command.By(Caller.HOST, new Command.LeaseRevoke(lease))),
+                        .map(txn -> new Command.Authenticated(new Caller.User("alice", 5), new Command.Write(txn))),
+                Arbitraries.longs()
+                        .map(lease -> new Command.Authenticated(Caller.HOST, new Command.LeaseRevoke(lease))),
                 Arbitraries.longs().greaterOrEqual(0).map(since -> new Command.Login("bob", since, VALUE)),
                 Arbitraries.longs().map(Command.Compact::new),
                 Arbitraries.longs().map(Command.LeaseRevoke::new),

@@ -11,7 +11,7 @@ class AppliedBarriersTest {
     private final ScriptedReplication replication = new ScriptedReplication();
     private final AppliedIndex applied = new AppliedIndex(5, 1);
     private long now;
-    private final Attempts attempts = new Attempts(1_000, () -> now);
+    private final LeaderRetries attempts = new LeaderRetries(1_000, () -> now);
     private final AppliedBarriers barriers = new AppliedBarriers(replication, applied, attempts);
 
     @Test
@@ -47,8 +47,8 @@ class AppliedBarriersTest {
         now = 1_000;
         attempts.tick();
 
-        assertThat(Failures.kindOf(leaderless)).isEqualTo(Kind.NO_LEADER);
-        assertThat(Failures.kindOf(unanswered)).isEqualTo(Kind.TIMEOUT);
+        assertThat(FailureKinds.kindOf(leaderless)).isEqualTo(Kind.NO_LEADER);
+        assertThat(FailureKinds.kindOf(unanswered)).isEqualTo(Kind.TIMEOUT);
     }
 
     @Test
@@ -56,17 +56,17 @@ class AppliedBarriersTest {
         CompletableFuture<Void> pass = barriers.pass();
         refuse(ReplicationException.Kind.OVERLOADED);
 
-        assertThat(Failures.kindOf(pass)).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(pass)).isEqualTo(Kind.OVERLOADED);
     }
 
     @Test
     void stopFailsPendingAndLaterBarriers() {
         CompletableFuture<Void> waiting = barriers.pass();
 
-        attempts.stop(Refusals.stopped());
+        attempts.stop(ExceptionMapper.stopped());
 
-        assertThat(Failures.kindOf(waiting)).isEqualTo(Kind.STOPPED);
-        assertThat(Failures.kindOf(barriers.pass())).isEqualTo(Kind.STOPPED);
+        assertThat(FailureKinds.kindOf(waiting)).isEqualTo(Kind.STOPPED);
+        assertThat(FailureKinds.kindOf(barriers.pass())).isEqualTo(Kind.STOPPED);
     }
 
     private void refuse(ReplicationException.Kind kind) {

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.SqlClient.values;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;
@@ -46,7 +46,7 @@ class BackupOfRelease02Test {
     @Test
     void restoresIntoRunningCluster() throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
-            TestCluster.put(store, "replaced", "1");
+            LoopbackCluster.put(store, "replaced", "1");
 
             store.restoreCluster(temp.resolve("plain.db"), true, bytes -> {});
 

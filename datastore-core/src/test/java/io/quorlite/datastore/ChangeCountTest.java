@@ -66,16 +66,16 @@ class ChangeCountTest {
         try (Datastore store = Datastore.open(
                 DatastoreConfig.builder(directory).build(),
                 (settings, identity, data) -> log,
-                Disks.endless(
-                        Surroundings.REAL.nanoClock(),
-                        Surroundings.REAL.random(),
-                        Surroundings.REAL.threads(),
+                Disks.unlimited(
+                        MemberEnvironment.REAL.nanoClock(),
+                        MemberEnvironment.REAL.random(),
+                        MemberEnvironment.REAL.threads(),
                         new MapStores(ChangeCountTest::full)))) {
             log.sent.clear();
 
             var deleted = store.delete(new Op.DeleteRange(KeyRange.all(), false));
 
-            assertThat(Failures.kindOf(deleted)).isEqualTo(DatastoreException.Kind.REQUEST_TOO_LARGE);
+            assertThat(FailureKinds.kindOf(deleted)).isEqualTo(DatastoreException.Kind.REQUEST_TOO_LARGE);
             assertThat(log.sent).isEmpty();
             var put = store.put(Op.Put.of(Bytes.utf8("a"), Bytes.EMPTY));
             Objects.requireNonNull(log.replica)

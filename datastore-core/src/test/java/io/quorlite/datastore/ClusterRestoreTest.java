@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,12 +46,12 @@ class ClusterRestoreTest {
     Path temp;
 
     private Path file;
-    private TestCluster cluster;
+    private LoopbackCluster cluster;
 
     @BeforeEach
     void start() throws Exception {
         file = temp.resolve("backup.db");
-        cluster = new TestCluster(temp, config -> {}).startAll();
+        cluster = new LoopbackCluster(temp, config -> {}).startAll();
     }
 
     @AfterEach
@@ -97,7 +97,7 @@ class ClusterRestoreTest {
             assertThat(member.system().get("kept")).isPresent();
             assertThat(member.system().list("restore/")).isEmpty();
         }
-        assertThat(Failures.kindOf(asked.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
+        assertThat(FailureKinds.kindOf(asked.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
     }
 
@@ -111,7 +111,7 @@ class ClusterRestoreTest {
 
         long restored = asked.restoreCluster(file, false, bytes -> {});
 
-        for (int member = 0; member < TestCluster.SIZE; member++) {
+        for (int member = 0; member < LoopbackCluster.SIZE; member++) {
             Path former = temp.resolve("n" + member).resolve("db").resolve("before-" + restored + ".db");
             await("a backup of what was there", () -> Files.exists(former));
             BackupFile.verify(former);
@@ -121,7 +121,7 @@ class ClusterRestoreTest {
         assertThat(again).isGreaterThan(restored + (1 << 20));
         assertThat(keys(asked)).isEqualTo(before);
 
-        for (int more = 1; more < FormerData.KEPT_MAX; more++) {
+        for (int more = 1; more < PreRestoreData.KEPT_MAX; more++) {
             asked.restoreCluster(file, false, bytes -> {});
         }
         await("no more than are kept", () -> Files.notExists(former));
@@ -251,7 +251,7 @@ class ClusterRestoreTest {
 
         assertThat(asking.get(1).planRestore(backup).silent()).containsExactly("n" + away);
 
-        assertThat(Failures.kindOf(first)).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(first)).isEqualTo(Kind.OVERLOADED);
         await(
                 "nothing left of it",
                 () -> asking.get(1).system().list("restore/").isEmpty());

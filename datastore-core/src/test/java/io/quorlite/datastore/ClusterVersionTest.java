@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,7 +97,7 @@ class ClusterVersionTest {
     @Test
     @Full
     void connectionFailsWithRetryableStateUntilAllInitialMembersHaveStarted() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {})) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
             Datastore first = cluster.start(0);
             cluster.start(1);
             await("a leader", () -> first.status().replication().leaderId() != 0);
@@ -117,7 +117,7 @@ class ClusterVersionTest {
     @Test
     @Full
     void newClusterReachesCurrentVersionAutomatically() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             for (Datastore store : cluster.members()) {
                 assertThat(get(store.version().reaches(0, 2))).isTrue();
             }

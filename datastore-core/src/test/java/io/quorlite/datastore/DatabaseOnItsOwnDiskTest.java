@@ -24,7 +24,7 @@ class DatabaseOnItsOwnDiskTest {
             Files.createSymbolicLink(directory.resolve("db"), disk);
             try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
                 for (int i = 0; i < WRITES; i++) {
-                    TestCluster.put(store, "key", String.valueOf(i));
+                    LoopbackCluster.put(store, "key", String.valueOf(i));
                 }
             }
 

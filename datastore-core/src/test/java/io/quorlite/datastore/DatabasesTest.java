@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,12 +105,12 @@ class DatabasesTest {
     @Test
     @Full
     void withoutQuorumOnlyStaleExportSucceeds() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             int left = cluster.follower();
             Databases databases = cluster.member(left).databases();
             get(databases.create("app"));
             run(cluster.member(left), "app", "CREATE TABLE t(a)");
-            for (int member = 0; member < TestCluster.SIZE; member++) {
+            for (int member = 0; member < LoopbackCluster.SIZE; member++) {
                 if (member != left) {
                     cluster.stop(member);
                 }
@@ -127,7 +127,7 @@ class DatabasesTest {
     @Test
     @Full
     void databaseIsOpenAfterCreateEvenIfAnotherMemberCreatedItConcurrently() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             Databases first = cluster.member(0).databases();
             Databases second = cluster.member(1).databases();
             get(first.create("warm-up"));
@@ -191,7 +191,7 @@ class DatabasesTest {
     void sqlWritesSurviveLeaderShutdown() throws Exception {
         int clients = 4;
         int rowsEach = 60;
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             get(cluster.member(cluster.follower()).databases().create("app"));
             run(
                     cluster.member(cluster.leader()),

@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +41,7 @@ class DatastoreClusterTest {
 
     @Test
     void everyMemberWritesReadsAndWatchesTheSameStore() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             RecordingSink sink = new RecordingSink();
             try (WatchStream stream = cluster.member(cluster.follower()).watch(sink)) {
                 stream.create(new WatchRequest(KeyRange.all(), 2, 0, true, false, false, false));
@@ -70,7 +70,7 @@ class DatastoreClusterTest {
     @Test
     void followerReturnsLeaseKeysThatExceedRpcSizeLimit() throws Exception {
         int keyBytes = 1 << 20;
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             Datastore follower = cluster.member(cluster.follower());
             LeaseStatus lease = get(follower.grantLease(0, 600));
             List<Bytes> keys = new ArrayList<>();
@@ -84,7 +84,7 @@ class DatastoreClusterTest {
             assertThat(get(follower.leaseTimeToLive(lease.id(), true)).keys()).isEqualTo(keys);
 
             // A member of an earlier version asks the leader for the keys, too.
-            byte[] question = new LeaderQuestion(LeaderQuestion.Kind.TIME_TO_LIVE_WITH_KEYS, lease.id()).encode();
+            byte[] question = new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, lease.id()).encode();
             assertThatThrownBy(() -> get(follower.node().replication().askLeader(question)))
                     .cause()
                     .isInstanceOfSatisfying(
@@ -95,7 +95,7 @@ class DatastoreClusterTest {
 
     @Test
     void followerServesLeaseCallsAcrossLeaderChange() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             Datastore follower = cluster.member(cluster.follower());
 
             LeaseStatus lease = get(follower.grantLease(0, 600));
@@ -127,7 +127,7 @@ class DatastoreClusterTest {
 
     @Test
     void clusterContinuesWhenLeaderClosesAndOldLeaderCatchesUp() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             int leader = cluster.leader();
 
@@ -145,7 +145,7 @@ class DatastoreClusterTest {
 
     @Test
     void leadershipTransferLosesNoAcknowledgedWrite() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             int leader = cluster.leader();
             List<CompletableFuture<OpResult.Put>> answers = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
@@ -180,8 +180,9 @@ class DatastoreClusterTest {
 
     @Test
     void followerInstallsSnapshotAfterLogCompaction() throws Exception {
-        try (TestCluster cluster =
-                new TestCluster(temp, settings -> settings.snapshotEntries(50).logTailEntries(10)).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(
+                        temp, settings -> settings.snapshotEntries(50).logTailEntries(10))
+                .startAll()) {
             int lagging = cluster.follower();
             put(cluster.member(lagging), "before", "1");
             cluster.awaitEqual();
@@ -210,12 +211,12 @@ class DatastoreClusterTest {
 
     @Test
     void writeWithoutQuorumReportsUnknownOutcome() throws Exception {
-        try (TestCluster cluster =
-                new TestCluster(temp, settings -> settings.requestTimeout(Duration.ofSeconds(3))).startAll()) {
+        try (LoopbackCluster cluster =
+                new LoopbackCluster(temp, settings -> settings.requestTimeout(Duration.ofSeconds(3))).startAll()) {
             put(cluster.member(0), "a", "1");
             int leader = cluster.leader();
             List<Integer> followers = new ArrayList<>();
-            for (int i = 0; i < TestCluster.SIZE; i++) {
+            for (int i = 0; i < LoopbackCluster.SIZE; i++) {
                 if (i != leader) {
                     followers.add(i);
                     cluster.stop(i);
@@ -227,8 +228,8 @@ class DatastoreClusterTest {
 
             // The write either entered the leader's log, and must not be reported as failed, or found that the leader
             // had stepped down.
-            assertThat(Failures.kindOf(put)).isIn(Kind.OUTCOME_UNKNOWN, Kind.NO_LEADER);
-            assertThat(Failures.kindOf(alone.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
+            assertThat(FailureKinds.kindOf(put)).isIn(Kind.OUTCOME_UNKNOWN, Kind.NO_LEADER);
+            assertThat(FailureKinds.kindOf(alone.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
             assertThat(get(alone.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE))
                             .revision())
                     .isEqualTo(2);
@@ -250,7 +251,7 @@ class DatastoreClusterTest {
 
     @Test
     void othersElectNewLeaderAfterLeaderHasFatalError() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             int failed = cluster.leader();
             CompletableFuture<Void> terminated = cluster.member(failed).terminated();
@@ -268,7 +269,7 @@ class DatastoreClusterTest {
 
     @Test
     void acknowledgedWritesSurviveLeadersThatCloseUnderLoad() throws Exception {
-        try (TestCluster cluster = new TestCluster(
+        try (LoopbackCluster cluster = new LoopbackCluster(
                         temp,
                         settings ->
                                 settings.snapshotEntries(200).logTailEntries(50).requestTimeout(Duration.ofSeconds(5)))
@@ -290,7 +291,7 @@ class DatastoreClusterTest {
                     .map(kv -> kv.key().toString())
                     .toList();
             assertThat(present).containsAll(acknowledged);
-            assertThat(writers.refused()).noneMatch(present::contains);
+            assertThat(writers.failed()).noneMatch(present::contains);
             // Each write made one revision and no key was written twice: no gap, nothing applied twice.
             assertThat(newest).isEqualTo(present.size() + 1L);
             RecordingSink sink = new RecordingSink();

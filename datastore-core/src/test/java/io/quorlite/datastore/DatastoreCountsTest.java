@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.Bytes;
@@ -81,7 +81,7 @@ class DatastoreCountsTest {
                 .containsExactly(1L, 2L, 0L);
 
         get(store.grantLease(0, 1));
-        TestCluster.await("the end of the lease", () -> counts.leasesExpired() == 1);
+        LoopbackCluster.await("the end of the lease", () -> counts.leasesExpired() == 1);
         assertThat(counts.leasesRevoked()).isEqualTo(2);
     }
 
@@ -98,7 +98,7 @@ class DatastoreCountsTest {
         assertThat(counts.replication().entries()).isPositive();
         assertThat(counts.leaderChanges()).isEqualTo(1);
         // The store proposes system records at startup.
-        TestCluster.await("an end of what is pending", () -> counts.proposalsPending() == 0);
+        LoopbackCluster.await("an end of what is pending", () -> counts.proposalsPending() == 0);
         assertThat(counts.proposalsFailed()).isZero();
     }
 
@@ -115,7 +115,7 @@ class DatastoreCountsTest {
 
             assertThat(alone.counts().proposalsFailed()).isEqualTo(1);
             assertThat(alone.counts().leaderChanges()).isZero();
-            TestCluster.await(
+            LoopbackCluster.await(
                     "the other one was called",
                     () -> alone.counts().replication().peers().stream().anyMatch(peer -> peer.failures() > 0));
         }

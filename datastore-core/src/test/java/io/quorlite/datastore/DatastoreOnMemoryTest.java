@@ -130,13 +130,13 @@ class DatastoreOnMemoryTest {
 
         assertThat(get(store.compact(15, true))).isEqualTo(21);
 
-        assertThat(Failures.kindOf(store.range(Op.Range.of(KeyRange.all(), 14, 0), ReadLevel.SERIALIZABLE)))
+        assertThat(FailureKinds.kindOf(store.range(Op.Range.of(KeyRange.all(), 14, 0), ReadLevel.SERIALIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
         assertThat(get(store.range(Op.Range.of(KeyRange.all(), 15, 0), ReadLevel.SERIALIZABLE))
                         .kvs())
                 .hasSize(1);
-        assertThat(Failures.kindOf(store.compact(15, false))).isEqualTo(Kind.COMPACTED);
-        assertThat(Failures.kindOf(store.compact(99, false))).isEqualTo(Kind.FUTURE_REVISION);
+        assertThat(FailureKinds.kindOf(store.compact(15, false))).isEqualTo(Kind.COMPACTED);
+        assertThat(FailureKinds.kindOf(store.compact(99, false))).isEqualTo(Kind.FUTURE_REVISION);
         assertThat(store.status().compactRevision()).isEqualTo(15);
     }
 
@@ -221,7 +221,7 @@ class DatastoreOnMemoryTest {
         assertThat(get(store.keepLeaseAlive(granted.id()))).isZero();
         assertThat(get(store.leaseTimeToLive(granted.id(), false)).remainingSeconds())
                 .isEqualTo(-1);
-        assertThat(Failures.kindOf(store.revokeLease(granted.id()))).isEqualTo(Kind.LEASE_NOT_FOUND);
+        assertThat(FailureKinds.kindOf(store.revokeLease(granted.id()))).isEqualTo(Kind.LEASE_NOT_FOUND);
     }
 
     @Test
@@ -245,22 +245,24 @@ class DatastoreOnMemoryTest {
     void rejectsInvalidLeaseRequests() throws Exception {
         get(store.grantLease(7, 60));
 
-        assertThat(Failures.kindOf(store.grantLease(7, 60))).isEqualTo(Kind.LEASE_EXISTS);
-        assertThat(Failures.kindOf(store.grantLease(8, 9_000_000_001L))).isEqualTo(Kind.LEASE_TTL_TOO_LARGE);
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("a"), key("1"), 9)))).isEqualTo(Kind.LEASE_NOT_FOUND);
+        assertThat(FailureKinds.kindOf(store.grantLease(7, 60))).isEqualTo(Kind.LEASE_EXISTS);
+        assertThat(FailureKinds.kindOf(store.grantLease(8, 9_000_000_001L))).isEqualTo(Kind.LEASE_TTL_TOO_LARGE);
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("a"), key("1"), 9))))
+                .isEqualTo(Kind.LEASE_NOT_FOUND);
     }
 
     @Test
     void rejectsInvalidRequests() {
         Op.Put twice = Op.Put.of(key("a"), key("1"));
 
-        assertThat(Failures.kindOf(store.put(Op.Put.of(Bytes.EMPTY, key("1"))))).isEqualTo(Kind.EMPTY_KEY);
-        assertThat(Failures.kindOf(
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(Bytes.EMPTY, key("1")))))
+                .isEqualTo(Kind.EMPTY_KEY);
+        assertThat(FailureKinds.kindOf(
                         store.txn(new Txn(List.of(), List.of(twice, twice), List.of()), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.DUPLICATE_KEY);
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("a"), Bytes.wrap(new byte[2 << 20])))))
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("a"), Bytes.wrap(new byte[2 << 20])))))
                 .isEqualTo(Kind.REQUEST_TOO_LARGE);
-        assertThat(Failures.kindOf(store.range(Op.Range.of(KeyRange.all(), 9, 0), ReadLevel.LINEARIZABLE)))
+        assertThat(FailureKinds.kindOf(store.range(Op.Range.of(KeyRange.all(), 9, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.FUTURE_REVISION);
         assertThat(store.revision()).isEqualTo(1);
     }
@@ -271,8 +273,9 @@ class DatastoreOnMemoryTest {
         store.close();
         store = open(DatastoreConfig.builder(temp).quotaBytes(1));
 
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("b"), key("2"))))).isEqualTo(Kind.NO_SPACE);
-        assertThat(Failures.kindOf(store.grantLease(0, 60))).isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("b"), key("2")))))
+                .isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.grantLease(0, 60))).isEqualTo(Kind.NO_SPACE);
         assertThat(store.status().alarms()).containsExactly("NOSPACE");
         assertThat(get(store.delete(new Op.DeleteRange(KeyRange.all(), false))).deleted())
                 .isEqualTo(1);
@@ -285,7 +288,8 @@ class DatastoreOnMemoryTest {
     void raisingQuotaAllowsWritesImmediately() throws Exception {
         put("a", "1");
         store.quotaBytes(1);
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("b"), key("2"))))).isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("b"), key("2")))))
+                .isEqualTo(Kind.NO_SPACE);
         assertThat(store.status().alarms()).containsExactly("NOSPACE");
 
         store.quotaBytes(1L << 30);
@@ -300,7 +304,7 @@ class DatastoreOnMemoryTest {
         put("a", "1");
         store.quotaBytes(store.status().databaseBytesInUse() + 1_000);
         assertThat(store.status().alarms()).isEmpty();
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("b"), Bytes.wrap(new byte[4_000])))))
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("b"), Bytes.wrap(new byte[4_000])))))
                 .isEqualTo(Kind.NO_SPACE);
         assertThat(store.status().alarms()).containsExactly("NOSPACE");
 
@@ -316,10 +320,11 @@ class DatastoreOnMemoryTest {
         Alarm corrupt = new Alarm(0, Alarm.Type.CORRUPT);
 
         get(store.alarms().raise(noSpace));
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("b"), key("2"))))).isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("b"), key("2")))))
+                .isEqualTo(Kind.NO_SPACE);
         get(store.delete(new Op.DeleteRange(KeyRange.single(key("b")), false)));
         get(store.alarms().raise(corrupt));
-        assertThat(Failures.kindOf(store.delete(new Op.DeleteRange(KeyRange.all(), false))))
+        assertThat(FailureKinds.kindOf(store.delete(new Op.DeleteRange(KeyRange.all(), false))))
                 .isEqualTo(Kind.CORRUPT);
         assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                         .count())
@@ -392,8 +397,9 @@ class DatastoreOnMemoryTest {
 
         assertThat(terminated).isCompleted();
         assertThat(sink.hasFailed()).isTrue();
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("a"), key("1"))))).isEqualTo(Kind.STOPPED);
-        assertThat(Failures.kindOf(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)))
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("a"), key("1")))))
+                .isEqualTo(Kind.STOPPED);
+        assertThat(FailureKinds.kindOf(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.STOPPED);
     }
 
@@ -450,8 +456,9 @@ class DatastoreOnMemoryTest {
         put("a", "1");
         group.depose();
 
-        assertThat(Failures.kindOf(store.put(Op.Put.of(key("a"), key("2"))))).isEqualTo(Kind.NO_LEADER);
-        assertThat(Failures.kindOf(store.checkLinearizable())).isEqualTo(Kind.NO_LEADER);
+        assertThat(FailureKinds.kindOf(store.put(Op.Put.of(key("a"), key("2")))))
+                .isEqualTo(Kind.NO_LEADER);
+        assertThat(FailureKinds.kindOf(store.checkLinearizable())).isEqualTo(Kind.NO_LEADER);
         assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE))
                         .kvs())
                 .extracting(KeyValue::value)

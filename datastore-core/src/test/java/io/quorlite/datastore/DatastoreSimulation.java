@@ -56,7 +56,7 @@ final class DatastoreSimulation {
 
     private static final int RESTORE_PROBES = 5;
 
-private final Simulation simulation;
+    private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final SimulatedClients clients;
     private final @Nullable SimulatedSqlClients sqlClients; // null unless members use SQLite
@@ -118,9 +118,8 @@ private final Simulation simulation;
         if (sqlClients != null) {
             sqlClients.start();
         }
-        SimulatedRestore restore = backup == null
-                ? null
-                : new SimulatedRestore(simulation, cluster, backup, this::restored);
+        SimulatedRestore restore =
+                backup == null ? null : new SimulatedRestore(simulation, cluster, backup, this::restored);
         if (restore != null) {
             restore.start();
         }
@@ -167,11 +166,13 @@ private final Simulation simulation;
     }
 
     private void restored() {
-clients.restored(SimulatedRestore.REVISION);
-for (int i = 1; i <= RESTORE_PROBES; i++) { simulation.after(i * 100 * Simulation.MILLI, () -> watchAround(SimulatedRestore.REVISION)); }
-}
+        clients.restored(SimulatedRestore.REVISION);
+        for (int i = 1; i <= RESTORE_PROBES; i++) {
+            simulation.after(i * 100 * Simulation.MILLI, () -> watchAround(SimulatedRestore.REVISION));
+        }
+    }
 
-private void fault() {
+    private void fault() {
         if (healing || !cluster.breaches().isEmpty()) { // stop after a violation: a member may have shut itself down
             return;
         }
@@ -200,7 +201,7 @@ private void fault() {
             victim.cutOff(true);
             simulation.after(length(), () -> victim.cutOff(false));
         } else if (dice < 72) {
-            victim.wantCopy();
+            victim.requestSnapshot();
         } else if (dice < 84) {
             persist(victim);
         } else {
@@ -223,7 +224,7 @@ private void fault() {
 
     private void losePower(SimulatedMember victim) {
         victim.losePower();
-        clients.connectionsLost(victim.life());
+        clients.connectionsLost(victim.processRun());
         simulation.after(length() / 3, () -> {
             if (!victim.isRunning()) {
                 cluster.start(victim);
@@ -254,7 +255,7 @@ private void fault() {
             member.cutOff(false);
         }
         cluster.electSoon();
-        watchers.forEach(watcher -> watcher.makeRoom(Integer.MAX_VALUE));
+        watchers.forEach(watcher -> watcher.grantCredit(Integer.MAX_VALUE));
         simulation.run(SETTLE_NANOS);
     }
 

@@ -65,19 +65,20 @@ class DatastoreTest {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("d"));
         HashResult hash;
         try (Datastore store = Datastore.open(config)) {
-            TestCluster.get(store.grantLease(7, 600));
-            TestCluster.get(store.put(Op.Put.of(Bytes.utf8("leased"), Bytes.utf8("1"), 7)));
+            LoopbackCluster.get(store.grantLease(7, 600));
+            LoopbackCluster.get(store.put(Op.Put.of(Bytes.utf8("leased"), Bytes.utf8("1"), 7)));
             for (int i = 0; i < 100; i++) {
-                TestCluster.put(store, "key-" + i % 10, "value-" + i);
+                LoopbackCluster.put(store, "key-" + i % 10, "value-" + i);
             }
-            TestCluster.get(store.compact(50, true));
-            hash = TestCluster.get(store.hash(0));
+            LoopbackCluster.get(store.compact(50, true));
+            hash = LoopbackCluster.get(store.hash(0));
         }
 
         try (Datastore store = Datastore.open(config)) {
-            assertThat(TestCluster.put(store, "next", "1")).isEqualTo(103);
-            assertThat(TestCluster.get(store.hash(102)).hash()).isEqualTo(hash.hash());
-            assertThat(TestCluster.get(store.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
+            assertThat(LoopbackCluster.put(store, "next", "1")).isEqualTo(103);
+            assertThat(LoopbackCluster.get(store.hash(102)).hash()).isEqualTo(hash.hash());
+            assertThat(LoopbackCluster.get(store.leaseTimeToLive(7, true)).keys())
+                    .containsExactly(Bytes.utf8("leased"));
             assertThat(store.status().compactRevision()).isEqualTo(50);
         }
     }
@@ -89,9 +90,9 @@ class DatastoreTest {
         HashResult hash;
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
             for (int i = 0; i < 100; i++) {
-                TestCluster.put(store, "key-" + i % 10, "value-" + i);
+                LoopbackCluster.put(store, "key-" + i % 10, "value-" + i);
             }
-            hash = TestCluster.get(store.hash(0));
+            hash = LoopbackCluster.get(store.hash(0));
             copy(dir, crashed);
         }
         // Simulate a power loss: only the synced part of the database remains.
@@ -99,10 +100,10 @@ class DatastoreTest {
         Files.deleteIfExists(crashed.resolve("db/quorlite.db-shm"));
 
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(crashed))) {
-            TestCluster.get(store.checkLinearizable());
+            LoopbackCluster.get(store.checkLinearizable());
 
-            assertThat(TestCluster.get(store.hash(0))).isEqualTo(hash);
-            assertThat(TestCluster.put(store, "next", "1")).isEqualTo(102);
+            assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
+            assertThat(LoopbackCluster.put(store, "next", "1")).isEqualTo(102);
         }
     }
 
@@ -115,15 +116,15 @@ class DatastoreTest {
         HashResult hash;
         try (Datastore store = Datastore.open(config)) {
             for (int i = 0; i < 300; i++) {
-                TestCluster.put(store, "key", "value-" + i);
+                LoopbackCluster.put(store, "key", "value-" + i);
             }
-            TestCluster.get(store.compactLog());
-            hash = TestCluster.get(store.hash(0));
+            LoopbackCluster.get(store.compactLog());
+            hash = LoopbackCluster.get(store.hash(0));
         }
 
         try (Datastore store = Datastore.open(config)) {
-            TestCluster.get(store.checkLinearizable());
-            assertThat(TestCluster.get(store.hash(0))).isEqualTo(hash);
+            LoopbackCluster.get(store.checkLinearizable());
+            assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
         }
     }
 
@@ -136,7 +137,7 @@ class DatastoreTest {
             }
 
             for (int i = 0; i < 1_000; i++) {
-                assertThat(TestCluster.get(answers.get(i)).revision()).isEqualTo(i + 2);
+                assertThat(LoopbackCluster.get(answers.get(i)).revision()).isEqualTo(i + 2);
             }
         }
     }
@@ -145,7 +146,7 @@ class DatastoreTest {
     void rejectsSecondOpenAndDifferentClusterToken() throws Exception {
         Path dir = temp.resolve("d");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
-            TestCluster.put(store, "a", "1");
+            LoopbackCluster.put(store, "a", "1");
             assertThatThrownBy(() -> Datastore.open(DatastoreConfig.inDirectory(dir)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("in use by process");
@@ -162,7 +163,7 @@ class DatastoreTest {
         Path dir = temp.resolve("d");
         DatastoreConfig config = DatastoreConfig.inDirectory(dir);
         try (Datastore store = Datastore.open(config)) {
-            TestCluster.put(store, "a", "1");
+            LoopbackCluster.put(store, "a", "1");
         }
         Path database = dir.resolve("db/quorlite.db");
         byte[] sound = Files.readAllBytes(database);
@@ -176,7 +177,7 @@ class DatastoreTest {
 
         Files.write(database, sound);
         try (Datastore store = Datastore.open(config)) {
-            assertThat(TestCluster.put(store, "b", "2")).isEqualTo(3);
+            assertThat(LoopbackCluster.put(store, "b", "2")).isEqualTo(3);
         }
     }
 

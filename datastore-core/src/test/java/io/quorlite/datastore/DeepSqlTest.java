@@ -2,7 +2,7 @@ package io.quorlite.datastore;
 
 import static io.quorlite.datastore.DatabasesTest.run;
 import static io.quorlite.datastore.DatabasesTest.value;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,7 +123,8 @@ class DeepSqlTest {
             store.close();
             Files.move(temp.resolve("data/db/sql"), temp.resolve("lost"));
             store = opened();
-            assertThat(SqlClient.awaitValues(store, "app", "SELECT y FROM g")).containsExactly(990L);
+            assertThat(TestSqlClient.awaitValues(store, "app", "SELECT y FROM g"))
+                    .containsExactly(990L);
         });
     }
 

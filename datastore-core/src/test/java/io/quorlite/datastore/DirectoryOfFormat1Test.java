@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatastoreException.Kind;
@@ -64,7 +64,7 @@ class DirectoryOfFormat1Test {
             assertThat(read(store, 9)).containsExactly(A, version("c", "1", 9, 9, 1, 0), D, LEASED_1);
             assertThat(read(store, 7)).containsExactly(version("a", "3", 2, 7, 3, 0), LEASED_1);
             assertThat(read(store, 6)).containsExactly(version("a", "2", 2, 4, 2, 0), LEASED_1);
-            assertThat(Failures.kindOf(store.range(at(5), ReadLevel.LINEARIZABLE)))
+            assertThat(FailureKinds.kindOf(store.range(at(5), ReadLevel.LINEARIZABLE)))
                     .isEqualTo(Kind.COMPACTED);
             assertThat(get(store.hash(0))).isEqualTo(HASH);
 

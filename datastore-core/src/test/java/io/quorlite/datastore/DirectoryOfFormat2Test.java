@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.SqlClient.values;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;

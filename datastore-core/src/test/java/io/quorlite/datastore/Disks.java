@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /** Creates member environments with a fake disk volume. */
 final class Disks {
-    private static final Volume ENDLESS = new Volume() {
+    private static final Volume UNLIMITED = new Volume() {
         @Override
         public long totalBytes() {
             return Long.MAX_VALUE;
@@ -21,23 +21,24 @@ final class Disks {
     private Disks() {}
 
     /** Returns an environment whose disk is never full and has no reserve file. */
-    static Surroundings endless(
-            LongSupplier nanoClock, LongSupplier random, Surroundings.Threads threads, Store.Factory stores) {
-        return endless(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
+    static MemberEnvironment unlimited(
+            LongSupplier nanoClock, LongSupplier random, MemberEnvironment.Threads threads, Store.Factory stores) {
+        return unlimited(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
     }
 
-    static Surroundings endless(
+    static MemberEnvironment unlimited(
             LongSupplier nanoClock,
             LongSupplier random,
-            Surroundings.Threads threads,
+            MemberEnvironment.Threads threads,
             Store.Factory stores,
             HeapLimits heap) {
-        return new Surroundings(nanoClock, random, threads, stores, directory -> ENDLESS, heap);
+        return new MemberEnvironment(nanoClock, random, threads, stores, directory -> UNLIMITED, heap);
     }
 
     /** Returns the real environment, with {@code volume} as its disk. */
-    static Surroundings on(Volume volume) {
-        Surroundings real = Surroundings.REAL;
-        return new Surroundings(real.nanoClock(), real.random(), real.threads(), real.stores(), directory -> volume);
+    static MemberEnvironment on(Volume volume) {
+        MemberEnvironment real = MemberEnvironment.REAL;
+        return new MemberEnvironment(
+                real.nanoClock(), real.random(), real.threads(), real.stores(), directory -> volume);
     }
 }

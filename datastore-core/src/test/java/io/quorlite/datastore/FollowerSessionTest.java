@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
 
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionContract;
@@ -26,12 +26,12 @@ class FollowerSessionTest extends SessionContract {
     @TempDir
     private static Path temp;
 
-    private static TestCluster cluster;
+    private static LoopbackCluster cluster;
     private static int count;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new TestCluster(temp, settings -> {}).startAll();
+        cluster = new LoopbackCluster(temp, settings -> {}).startAll();
     }
 
     @AfterAll

@@ -14,7 +14,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.memory.MemoryReplication;
-import io.quorlite.sqlite.NoRoomException;
+import io.quorlite.sqlite.InsufficientSpaceException;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -74,29 +74,29 @@ class FullDiskTest {
 
     @Test
     void fullDiskRejectsGrowthUntilSpaceIsFreed() throws Exception {
-        TestCluster.put(store, "a", "1");
-        TestCluster.put(store, "event", "1");
+        LoopbackCluster.put(store, "a", "1");
+        LoopbackCluster.put(store, "event", "1");
 
         free(60 * MIB, Room.FULL);
 
-        assertThat(Failures.kindOf(store.put(put("b", 1)))).isEqualTo(Kind.NO_SPACE);
-        assertThat(Failures.kindOf(store.grantLease(0, 60))).isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.put(put("b", 1)))).isEqualTo(Kind.NO_SPACE);
+        assertThat(FailureKinds.kindOf(store.grantLease(0, 60))).isEqualTo(Kind.NO_SPACE);
         assertThat(store.status().alarms()).containsExactly("NOSPACE disk");
         Txn ifUnchanged = new Txn(
                 List.of(Compare.modRevision(Bytes.utf8("event"), 3)),
                 List.of(new Op.DeleteRange(KeyRange.single(Bytes.utf8("event")), false)),
                 List.of());
-        TestCluster.get(store.txn(Txn.of(new Op.Nested(ifUnchanged)), ReadLevel.LINEARIZABLE));
-        assertThat(TestCluster.get(store.delete(new Op.DeleteRange(KeyRange.all(), false)))
+        LoopbackCluster.get(store.txn(Txn.of(new Op.Nested(ifUnchanged)), ReadLevel.LINEARIZABLE));
+        assertThat(LoopbackCluster.get(store.delete(new Op.DeleteRange(KeyRange.all(), false)))
                         .deleted())
                 .isEqualTo(1);
-        TestCluster.get(store.compact(5, true));
-        assertThat(TestCluster.get(store.system().commit(SystemTxn.put("cluster", Bytes.utf8("1")))))
+        LoopbackCluster.get(store.compact(5, true));
+        assertThat(LoopbackCluster.get(store.system().commit(SystemTxn.put("cluster", Bytes.utf8("1")))))
                 .isTrue();
 
         free(50L << 30, Room.ENOUGH);
 
-        TestCluster.put(store, "b", "2");
+        LoopbackCluster.put(store, "b", "2");
         assertThat(store.status().alarms()).isEmpty();
     }
 
@@ -105,10 +105,11 @@ class FullDiskTest {
      */
     @Test
     void rejectsBackupThatWouldUseSpaceNeededForDeletions() throws Exception {
-        TestCluster.put(store, "a", "1");
+        LoopbackCluster.put(store, "a", "1");
         free(10 * MIB, Room.FULL);
 
-        assertThatThrownBy(() -> store.backup(temp.resolve("backup.db"))).isInstanceOf(NoRoomException.class);
+        assertThatThrownBy(() -> store.backup(temp.resolve("backup.db")))
+                .isInstanceOf(InsufficientSpaceException.class);
 
         assertThat(temp.resolve("backup.db")).doesNotExist();
         free(50L << 30, Room.ENOUGH);
@@ -119,14 +120,14 @@ class FullDiskTest {
     void scarceSpaceIsReportedButWritesAreAccepted() throws Exception {
         free(1L << 30, Room.SCARCE);
 
-        TestCluster.put(store, "a", "1");
+        LoopbackCluster.put(store, "a", "1");
         assertThat(store.status().alarms()).isEmpty();
     }
 
     @Test
     void diskFullErrorStopsMemberAndReleasesReserve() throws Exception {
         Path reserve = temp.resolve("reserve");
-        TestCluster.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
+        LoopbackCluster.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
         CompletableFuture<Void> terminated = store.terminated();
 
         store.node().replica().fatal(new IOException("No space left on device"));
@@ -145,7 +146,7 @@ class FullDiskTest {
 
     private void free(long bytes, Room expected) throws Exception {
         volume.free = bytes;
-        TestCluster.await("room: " + expected, () -> store.disk().room() == expected);
+        LoopbackCluster.await("room: " + expected, () -> store.disk().room() == expected);
     }
 
     private static Op.Put put(String key, int valueBytes) {

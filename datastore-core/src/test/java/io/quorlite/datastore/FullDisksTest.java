@@ -49,13 +49,13 @@ class FullDisksTest {
 
     @BeforeEach
     void open() throws Exception {
-        TestCluster cluster = new TestCluster(temp, config -> {});
-        for (int i = 0; i < TestCluster.SIZE; i++) {
+        LoopbackCluster cluster = new LoopbackCluster(temp, config -> {});
+        for (int i = 0; i < LoopbackCluster.SIZE; i++) {
             volumes.add(new FakeVolume());
             stores.add(Datastore.open(cluster.config(i).build(), RaftLog::create, Disks.on(volumes.get(i))));
         }
         for (Datastore store : stores) {
-            TestCluster.await("a leader that all follow", () -> {
+            LoopbackCluster.await("a leader that all follow", () -> {
                 return store.checkLinearizable()
                         .handle((revision, failure) -> failure == null)
                         .join();
@@ -75,9 +75,9 @@ class FullDisksTest {
 
         fill(leader, LITTLE, Room.FULL);
 
-        assertThat(Failures.kindOf(stores.get(leader).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
-        TestCluster.await("another leader", () -> stores.stream().anyMatch(this::leads) && leader() != leader);
-        TestCluster.put(stores.get(other), "a", "1");
+        assertThat(FailureKinds.kindOf(stores.get(leader).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
+        LoopbackCluster.await("another leader", () -> stores.stream().anyMatch(this::leads) && leader() != leader);
+        LoopbackCluster.put(stores.get(other), "a", "1");
     }
 
     @Test
@@ -88,40 +88,40 @@ class FullDisksTest {
         long before = stores.get(full).revision();
 
         for (int i = 0; i < 20; i++) {
-            TestCluster.put(stores.get(other), "key-" + i, "value");
+            LoopbackCluster.put(stores.get(other), "key-" + i, "value");
         }
 
         assertThat(stores.get(full).revision()).isEqualTo(before);
         fill(full, PLENTY, Room.ENOUGH);
-        TestCluster.await(
+        LoopbackCluster.await(
                 "the member that had no room",
                 () -> stores.get(full).revision() == stores.get(other).revision());
     }
 
     @Test
     void rejectsGrowthButAcceptsDeletesIfNoQuorumHasSpace() throws Exception {
-        TestCluster.put(stores.get(0), "a", "1");
+        LoopbackCluster.put(stores.get(0), "a", "1");
         fill(1, LITTLE, Room.FULL);
         fill(2, LITTLE, Room.FULL);
 
-        TestCluster.await(
+        LoopbackCluster.await(
                 "the news at the one with room",
-                () -> stores.get(0).node().health().fullDisks().isMajority());
-        assertThat(Failures.kindOf(stores.get(0).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
+                () -> stores.get(0).node().health().fullDisks().isQuorumFull());
+        assertThat(FailureKinds.kindOf(stores.get(0).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
         assertThat(stores.get(0).status().alarms()).containsExactly("NOSPACE disk");
-        assertThat(TestCluster.get(stores.get(0).delete(new Op.DeleteRange(KeyRange.all(), false)))
+        assertThat(LoopbackCluster.get(stores.get(0).delete(new Op.DeleteRange(KeyRange.all(), false)))
                         .deleted())
                 .isEqualTo(1);
 
         fill(1, PLENTY, Room.ENOUGH);
-        TestCluster.await(
+        LoopbackCluster.await(
                 "the news of room",
-                () -> !stores.get(0).node().health().fullDisks().isMajority());
-        TestCluster.put(stores.get(0), "b", "2");
+                () -> !stores.get(0).node().health().fullDisks().isQuorumFull());
+        LoopbackCluster.put(stores.get(0), "b", "2");
     }
 
     private int leader() throws Exception {
-        TestCluster.await("a leader", () -> stores.stream().anyMatch(this::leads));
+        LoopbackCluster.await("a leader", () -> stores.stream().anyMatch(this::leads));
         for (int i = 0; i < stores.size(); i++) {
             if (leads(stores.get(i))) {
                 return i;
@@ -136,7 +136,7 @@ class FullDisksTest {
 
     private void fill(int member, long freeBytes, Room expected) throws Exception {
         volumes.get(member).free = freeBytes;
-        TestCluster.await(
+        LoopbackCluster.await(
                 "room of member " + member + ": " + expected,
                 () -> stores.get(member).disk().room() == expected);
     }

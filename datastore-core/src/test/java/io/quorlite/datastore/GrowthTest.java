@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +18,7 @@ import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import io.quorlite.tls.TestAuthority;
+import io.quorlite.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class GrowthTest {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             try (Datastore plain = cluster.open("n1", cluster.config("n1").build())) {
                 put(plain, "before", "1");
-                assertThat(Failures.kindOf(
+                assertThat(FailureKinds.kindOf(
                                 plain.membership().addLearner(new Member(2, "n2", cluster.address("n2"), true))))
                         .isEqualTo(Kind.MEMBERSHIP);
             }
@@ -162,7 +162,7 @@ class GrowthTest {
 
     @Test
     void replicatesAndSendsSnapshotsOverTls() throws Exception {
-        TestAuthority authority = new TestAuthority("cluster");
+        TestCa authority = new TestCa("cluster");
         DatastoreConfig.PeerSecurity security = new DatastoreConfig.PeerSecurity(
                 authority.identity(authority.issue(1)), (certificate, memberId) -> null);
         try (GrowingCluster cluster = new GrowingCluster(
@@ -189,7 +189,7 @@ class GrowthTest {
             cluster.start("n1");
             Datastore newcomer = cluster.invite("n2", 2);
 
-            assertThat(Failures.kindOf(newcomer.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
+            assertThat(FailureKinds.kindOf(newcomer.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
             ReplicationStatus status = newcomer.status().replication();
             assertThat(status.term()).isZero();
             assertThat(status.lastIndex()).isZero();

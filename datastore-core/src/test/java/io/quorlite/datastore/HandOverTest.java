@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
@@ -30,7 +30,7 @@ class HandOverTest {
 
     @Test
     void transfersLeadershipToReachableVoterInOneTerm() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             put(cluster.member(0), "a", "1");
             cluster.awaitEqual();
             int leader = cluster.leader();
@@ -43,7 +43,7 @@ class HandOverTest {
             long term = cluster.member(leader).status().replication().term();
             Datastore successor = cluster.member(online);
 
-            TestCluster.get(cluster.member(leader).transferLeadership(0));
+            LoopbackCluster.get(cluster.member(leader).transferLeadership(0));
 
             await("the successor", () -> successor.status().replication().isLeader());
             assertThat(successor.status().replication().term()).isEqualTo(term + 1);
@@ -52,7 +52,7 @@ class HandOverTest {
 
     @Test
     void rollingRestartUnderLoadLosesNoWrite(TestReporter reporter) throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger written = new AtomicInteger();
             AtomicInteger current = new AtomicInteger();
@@ -91,7 +91,7 @@ class HandOverTest {
                         "longest pause of writes, ms", String.valueOf(TimeUnit.NANOSECONDS.toMillis(pauseMax.get())));
                 cluster.start(leader);
                 Datastore back = cluster.member(leader);
-                GrowingCluster.retried(() -> TestCluster.get(back.checkLinearizable()));
+                GrowingCluster.retried(() -> LoopbackCluster.get(back.checkLinearizable()));
             }
             stop.set(true);
             writer.join();

@@ -3,7 +3,7 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.integrity.HashTrail;
-import io.quorlite.integrity.Verdict;
+import io.quorlite.integrity.HashVerdict;
 import io.quorlite.members.Alarm;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
@@ -48,7 +48,7 @@ class HashCheckTest {
             replication.start(new IdleReplica() {
                 @Override
                 public CompletableFuture<byte[]> answer(byte[] question) {
-                    return CompletableFuture.completedFuture(check.answer(HashQuestion.decode(question)));
+                    return CompletableFuture.completedFuture(check.answer(HashRequest.decode(question)));
                 }
             });
             all.add(own);
@@ -68,8 +68,8 @@ class HashCheckTest {
         }
     }
 
-    private void look() {
-        for (int i = 0; i <= HashCheck.LOOKS; i++) {
+    private void runChecks() {
+        for (int i = 0; i <= HashCheck.CONFIRMING_CHECKS; i++) {
             checks.forEach(HashCheck::tick);
         }
     }
@@ -77,33 +77,33 @@ class HashCheckTest {
     @Test
     void differenceRaisesAlarmAndMakesLeaderUntrusted() {
         apply(1, 7, 7, 7);
-        look();
+        runChecks();
         assertThat(alarms.all()).isEmpty();
-        assertThat(checks.get(0).verdict()).isEqualTo(Verdict.SOUND);
+        assertThat(checks.get(0).verdict()).isEqualTo(HashVerdict.SOUND);
 
         apply(2, 8, 8, 9);
-        look();
+        runChecks();
 
         assertThat(alarms.all()).containsExactly(THIRD);
-        assertThat(checks.get(0).verdict()).isEqualTo(Verdict.DIFFERENT);
+        assertThat(checks.get(0).verdict()).isEqualTo(HashVerdict.DIFFERENT);
         group.elect(2);
-        assertThat(checks.get(1).verdict()).as("before it has heard of anybody").isEqualTo(Verdict.DIFFERENT);
+        assertThat(checks.get(1).verdict()).as("before it has heard of anybody").isEqualTo(HashVerdict.DIFFERENT);
 
         alarms.clear(THIRD).join();
-        look();
+        runChecks();
         assertThat(alarms.all()).as("its reason is there still").containsExactly(THIRD);
     }
 
     @Test
     void newLeaderClearsAlarmWhenDifferenceIsResolved() {
         apply(1, 7, 7, 8);
-        look();
+        runChecks();
         group.elect(2);
-        look();
+        runChecks();
         assertThat(alarms.all()).containsExactly(THIRD);
 
         trails.get(2).restart(1, 7);
-        look();
+        runChecks();
 
         assertThat(alarms.all()).isEmpty();
     }
@@ -112,9 +112,9 @@ class HashCheckTest {
     void keepsAlarmRaisedByOperator() {
         alarms.raise(THIRD).join();
         apply(1, 7, 7, 8);
-        look();
+        runChecks();
         trails.get(2).restart(1, 7);
-        look();
+        runChecks();
 
         assertThat(alarms.all()).containsExactly(THIRD);
     }
@@ -124,11 +124,11 @@ class HashCheckTest {
     void alarmMovesToMemberInMinority() {
         apply(1, 8, 7, 7);
         HashCheck third = checks.remove(2);
-        look();
+        runChecks();
         assertThat(alarms.all()).containsExactly(new Alarm(2, Alarm.Type.CORRUPT));
 
         checks.add(third);
-        look();
+        runChecks();
 
         assertThat(alarms.all()).containsExactly(new Alarm(1, Alarm.Type.CORRUPT));
     }
@@ -136,25 +136,25 @@ class HashCheckTest {
     @Test
     void outvotedMemberIsNotifiedOnceWithoutAlarm() {
         add(1, 17, 7, 7, 7);
-        look();
+        runChecks();
         apply(2, 8, 8, 9);
         checks.forEach(HashCheck::tick);
         assertThat(outvoted).as("at the first look").isEmpty();
 
-        look();
-        look();
+        runChecks();
+        runChecks();
 
         assertThat(outvoted).containsExactly(3L);
         assertThat(alarms.all()).isEmpty();
-        assertThat(checks.get(0).verdict()).as("so that its data can be copied").isEqualTo(Verdict.SOUND);
+        assertThat(checks.get(0).verdict()).as("so that its data can be copied").isEqualTo(HashVerdict.SOUND);
     }
 
     /** The learner is notified at the third check, after the voters have agreed without it for a while. */
     @Test
     void divergedLearnerRaisesNoAlarm() {
         add(1, 17, 7, 7, 7, 7);
-        look();
-        for (int index = 2; index <= 2 + HashCheck.LOOKS; index++) {
+        runChecks();
+        for (int index = 2; index <= 2 + HashCheck.CONFIRMING_CHECKS; index++) {
             add(index, 17 + index, 8, 8, 8, 9);
             checks.forEach(HashCheck::tick);
         }
@@ -166,15 +166,15 @@ class HashCheckTest {
     @Test
     void leaderDetectsItsOwnDivergence() {
         add(1, 17, 7, 7, 7);
-        look();
+        runChecks();
         apply(2, 9, 8, 8);
-        look();
+        runChecks();
 
         assertThat(outvoted).containsExactly(1L);
-        assertThat(checks.get(0).verdict()).as("nobody copies it").isEqualTo(Verdict.DIFFERENT);
+        assertThat(checks.get(0).verdict()).as("nobody copies it").isEqualTo(HashVerdict.DIFFERENT);
         group.elect(2);
-        look();
-        assertThat(checks.get(1).verdict()).isEqualTo(Verdict.SOUND);
+        runChecks();
+        assertThat(checks.get(1).verdict()).isEqualTo(HashVerdict.SOUND);
         assertThat(alarms.all()).isEmpty();
     }
 
@@ -182,19 +182,19 @@ class HashCheckTest {
     @Test
     void alarmClearsWhenThirdVoterBreaksTie() {
         add(1, 17, 7, 7, 7);
-        look();
+        runChecks();
         group.elect(2);
         apply(2, 9, 8, 8);
         HashCheck third = checks.remove(2);
-        look();
+        runChecks();
         assertThat(alarms.all()).containsExactly(new Alarm(1, Alarm.Type.CORRUPT));
         assertThat(outvoted).isEmpty();
 
         checks.add(third);
-        look();
+        runChecks();
 
         assertThat(outvoted).containsExactly(1L);
         assertThat(alarms.all()).isEmpty();
-        assertThat(checks.get(1).verdict()).isEqualTo(Verdict.SOUND);
+        assertThat(checks.get(1).verdict()).isEqualTo(HashVerdict.SOUND);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.session.Condition;
@@ -62,19 +62,19 @@ class HostileSqlTest {
 
     @Test
     void hostileStatementsFailWithoutAffectingMembersKeysOrOtherDatabases() throws Exception {
-        try (TestCluster cluster = new TestCluster(
+        try (LoopbackCluster cluster = new LoopbackCluster(
                         temp, config -> config.sqlQuotaBytes(20 << 20).electionTimeout(Duration.ofSeconds(1)))
                 .startAll()) {
             Callable<Datastore> leader = () -> cluster.member(cluster.leader());
             get(leader.call().databases().create("app"));
             get(leader.call().databases().create("hostile"));
-            SqlClient.repeat(leader, "app", "CREATE TABLE IF NOT EXISTS numbers(n PRIMARY KEY)");
-            SqlClient.repeat(leader, "hostile", "CREATE TABLE IF NOT EXISTS t(a)");
+            TestSqlClient.repeat(leader, "app", "CREATE TABLE IF NOT EXISTS numbers(n PRIMARY KEY)");
+            TestSqlClient.repeat(leader, "hostile", "CREATE TABLE IF NOT EXISTS t(a)");
             AtomicBoolean done = new AtomicBoolean();
             FutureTask<Long> keys = new FutureTask<>(() -> {
                 long puts = 0;
                 while (!done.get()) {
-                    TestCluster.put(leader.call(), "key", "value" + puts++);
+                    LoopbackCluster.put(leader.call(), "key", "value" + puts++);
                     Thread.sleep(10);
                 }
                 return puts;
@@ -86,7 +86,7 @@ class HostileSqlTest {
                     assertThat(stateOf(cluster.member(cluster.follower()), each.sql()))
                             .as("%.80s", each.sql())
                             .isEqualTo(each.state());
-                    SqlClient.repeat(leader, "app", "INSERT OR IGNORE INTO numbers VALUES (" + written++ + ")");
+                    TestSqlClient.repeat(leader, "app", "INSERT OR IGNORE INTO numbers VALUES (" + written++ + ")");
                 }
             } finally {
                 done.set(true);
@@ -98,12 +98,12 @@ class HostileSqlTest {
     }
 
     @SafetyVerdict
-    private static void assertReplicasAgree(TestCluster cluster, long written) throws Exception {
+    private static void assertReplicasAgree(LoopbackCluster cluster, long written) throws Exception {
         cluster.awaitEqual();
         for (Datastore member : cluster.members()) {
-            assertThat(SqlClient.awaitValues(member, "app", "SELECT count(*) FROM numbers"))
+            assertThat(TestSqlClient.awaitValues(member, "app", "SELECT count(*) FROM numbers"))
                     .containsExactly(written);
-            assertThat(SqlClient.awaitValues(member, "hostile", "SELECT a FROM t"))
+            assertThat(TestSqlClient.awaitValues(member, "hostile", "SELECT a FROM t"))
                     .containsExactly(2_970L, 30_000.5);
             assertThat(member.databases().status()).noneMatch(status -> status.needsCopy() || status.lacksRoom());
         }
@@ -112,7 +112,7 @@ class HostileSqlTest {
     /** Retries if a leader change rolled the statement back. */
     private static String stateOf(Datastore member, String sql) throws Exception {
         AtomicReference<String> state = new AtomicReference<>(OK);
-        TestCluster.await("a result", () -> {
+        LoopbackCluster.await("a result", () -> {
             try {
                 DatabasesTest.run(member, "hostile", sql);
                 return true;

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Directories.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +38,7 @@ class KeptDatabaseTest {
                 .build();
         open(0, 120);
         try (StoppedDirectory stopped = StoppedDirectory.open(config.directory())) {
-            stopped.keepDatabase(kept);
+            stopped.saveRollbackCopy(kept);
         }
     }
 
@@ -56,7 +56,7 @@ class KeptDatabaseTest {
 
     private boolean putBack() throws Exception {
         try (StoppedDirectory stopped = StoppedDirectory.open(config.directory())) {
-            return stopped.putBackDatabase(kept);
+            return stopped.restoreRollbackCopy(kept);
         }
     }
 
@@ -103,7 +103,7 @@ class KeptDatabaseTest {
 
     private long onlyInLog() throws Exception {
         try (StoppedDirectory stopped = StoppedDirectory.open(config.directory())) {
-            return stopped.onlyInLog();
+            return stopped.unappliedEntries();
         }
     }
 

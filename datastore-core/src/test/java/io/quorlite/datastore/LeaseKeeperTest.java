@@ -27,7 +27,7 @@ class LeaseKeeperTest {
     private final Proposer proposer = new Proposer(replication, 77, Long.MAX_VALUE / 2, this::nowNanos);
     private final LeaseKeeper keeper = new LeaseKeeper(
             replication,
-            new AppliedBarriers(replication, applied, new Attempts(Long.MAX_VALUE / 2, this::nowNanos)),
+            new AppliedBarriers(replication, applied, new LeaderRetries(Long.MAX_VALUE / 2, this::nowNanos)),
             proposer,
             () -> table,
             EXTEND_MILLIS,
@@ -57,7 +57,7 @@ class LeaseKeeperTest {
         keeper.tick();
 
         assertThat(replication.sent).isEmpty();
-        assertThat(renew(7)).isCompletedWithValueMatching(answer -> !LeaderQuestion.isAnswered(answer));
+        assertThat(renew(7)).isCompletedWithValueMatching(answer -> !LeaseRequest.isAnswered(answer));
     }
 
     @Test
@@ -80,7 +80,7 @@ class LeaseKeeperTest {
         assertThat(answer).isNotDone();
         replication.takeBarrier().complete(0L);
 
-        assertThat(LeaderQuestion.decodeTtl(answer.join())).isEqualTo(10);
+        assertThat(LeaseRequest.decodeTtl(answer.join())).isEqualTo(10);
     }
 
     @Test
@@ -118,7 +118,7 @@ class LeaseKeeperTest {
         table.remove(7);
         keeper.revoked(7);
 
-        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // the requester retries
+        assertThat(LeaseRequest.isAnswered(answer.join())).isFalse(); // the requester retries
         assertThat(renewed(7)).isZero();
     }
 
@@ -139,7 +139,7 @@ class LeaseKeeperTest {
         assertThat(answer).isNotDone();
         replication.takeBarrier().complete(0L);
 
-        assertThat(LeaderQuestion.decodeTtl(answer.join())).isEqualTo(1_000);
+        assertThat(LeaseRequest.decodeTtl(answer.join())).isEqualTo(1_000);
         assertThat(renewed(7)).isEqualTo(1_000);
     }
 
@@ -171,7 +171,7 @@ class LeaseKeeperTest {
         assertThat(proposed())
                 .containsExactly(new Command.InTerm(
                         TERM, new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 700)))));
-        assertThat(LeaderQuestion.isAnswered(answer.join())).isFalse(); // the requester retries
+        assertThat(LeaseRequest.isAnswered(answer.join())).isFalse(); // the requester retries
         var unused = renew(7);
         replication.takeBarrier().complete(0L);
         assertThat(proposed())
@@ -185,32 +185,31 @@ class LeaseKeeperTest {
         table.attach(7, Bytes.utf8("a"));
         keeper.promote(TERM);
         nowMillis = 3_000 + EXTEND_MILLIS;
-        CompletableFuture<byte[]> answer =
-                keeper.answer(new LeaderQuestion(LeaderQuestion.Kind.TIME_TO_LIVE_WITH_KEYS, 7));
+        CompletableFuture<byte[]> answer = keeper.answer(new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, 7));
         replication.takeBarrier().complete(0L);
 
-        assertThat(LeaderQuestion.decodeStatus(7, answer.join()))
+        assertThat(LeaseRequest.decodeStatus(7, answer.join()))
                 .isEqualTo(new LeaseStatus(7, 10, 7, List.of(Bytes.utf8("a"))));
     }
 
     @Test
     void leaseRequestRoundTripsAndRejectsUnknownVersion() {
-        LeaderQuestion question = new LeaderQuestion(LeaderQuestion.Kind.TIME_TO_LIVE, -5);
+        LeaseRequest question = new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE, -5);
 
-        assertThat(LeaderQuestion.decode(question.encode())).isEqualTo(question);
+        assertThat(LeaseRequest.decode(question.encode())).isEqualTo(question);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> LeaderQuestion.decode(new byte[] {9, 0, 0, 0, 0, 0, 0, 0, 0, 0}));
+                .isThrownBy(() -> LeaseRequest.decode(new byte[] {9, 0, 0, 0, 0, 0, 0, 0, 0, 0}));
     }
 
     private CompletableFuture<byte[]> renew(long leaseId) {
-        return keeper.answer(new LeaderQuestion(LeaderQuestion.Kind.RENEW, leaseId));
+        return keeper.answer(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId));
     }
 
     private long renewed(long leaseId) {
         CompletableFuture<byte[]> answer = renew(leaseId);
         replication.takeBarrier().complete(0L);
-        assertThat(LeaderQuestion.isAnswered(answer.join())).isTrue();
-        return LeaderQuestion.decodeTtl(answer.join());
+        assertThat(LeaseRequest.isAnswered(answer.join())).isTrue();
+        return LeaseRequest.decodeTtl(answer.join());
     }
 
     private List<Command> proposed() {

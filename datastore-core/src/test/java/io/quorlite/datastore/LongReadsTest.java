@@ -45,19 +45,19 @@ class LongReadsTest {
 
     @BeforeEach
     void open() throws Exception {
-        Surroundings real = Surroundings.REAL;
+        MemberEnvironment real = MemberEnvironment.REAL;
         store = Datastore.open(
                 DatastoreConfig.builder(directory)
                         .readThreads(READ_THREADS)
                         .operationsMax(KEYS)
                         .build(),
                 RaftLog::create,
-                Disks.endless(real.nanoClock(), real.random(), real.threads(), new SlowHashes()));
+                Disks.unlimited(real.nanoClock(), real.random(), real.threads(), new SlowHashes()));
         List<Op> puts = new ArrayList<>();
         for (int i = 0; i < KEYS; i++) {
             puts.add(Op.Put.of(key(i), Bytes.utf8("value")));
         }
-        TestCluster.get(store.txn(new Txn(List.of(), puts, List.of()), ReadLevel.LINEARIZABLE));
+        LoopbackCluster.get(store.txn(new Txn(List.of(), puts, List.of()), ReadLevel.LINEARIZABLE));
     }
 
     @AfterEach
@@ -131,10 +131,10 @@ class LongReadsTest {
     private void shortReadsAreAnswered() throws Exception {
         for (int i = 0; i < 20; i++) {
             KeyRange five = KeyRange.between(key(10 * i), key(10 * i + 5));
-            assertThat(TestCluster.get(store.range(Op.Range.of(five), ReadLevel.SERIALIZABLE))
+            assertThat(LoopbackCluster.get(store.range(Op.Range.of(five), ReadLevel.SERIALIZABLE))
                             .kvs())
                     .hasSize(5);
-            assertThat(TestCluster.get(store.range(Op.Range.of(KeyRange.all(), 0, 5), ReadLevel.LINEARIZABLE))
+            assertThat(LoopbackCluster.get(store.range(Op.Range.of(KeyRange.all(), 0, 5), ReadLevel.LINEARIZABLE))
                             .kvs())
                     .hasSize(5);
         }
@@ -191,7 +191,7 @@ class LongReadsTest {
         }
 
         CompletableFuture<HashResult> last = hashes.remove(hashes.size() - 1);
-        assertThat(Failures.kindOf(last)).isEqualTo(DatastoreException.Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(last)).isEqualTo(DatastoreException.Kind.OVERLOADED);
         longOnes.addAll(hashes);
     }
 }

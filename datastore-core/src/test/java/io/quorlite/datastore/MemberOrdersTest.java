@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the outcome of a membership change request if the leader changes or stops responding during it. */
 class MemberOrdersTest {
     private final ScriptedReplication replication = new ScriptedReplication();
-    private final Attempts attempts = new Attempts(Long.MAX_VALUE / 2, () -> 0);
+    private final LeaderRetries attempts = new LeaderRetries(Long.MAX_VALUE / 2, () -> 0);
     private final SystemTable table = SystemTable.of(List.of());
     private final SystemCalls records = new SystemCalls(
             () -> table,
@@ -36,12 +36,12 @@ class MemberOrdersTest {
     }
 
     private void answer(byte[] answer) {
-        replication.questions.remove(0).complete(answer);
+        replication.leaderRequests.remove(0).complete(answer);
         attempts.tick();
     }
 
     private void fail(ReplicationException.Kind kind) {
-        replication.questions.remove(0).completeExceptionally(new ReplicationException(kind, "scripted"));
+        replication.leaderRequests.remove(0).completeExceptionally(new ReplicationException(kind, "scripted"));
         attempts.tick();
     }
 
@@ -49,10 +49,10 @@ class MemberOrdersTest {
     void retryAfterLostResponseReportsAlreadyAppliedChangeAsDone() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.TIMEOUT);
-        answer(MemberOrder.answer(MemberOutcome.NOT_A_LEARNER));
+        answer(MembershipRequest.answer(MemberOutcome.NOT_A_LEARNER));
         CompletableFuture<MemberOutcome> removal = sent(orders.remove(2));
         fail(ReplicationException.Kind.LEADER_CHANGED);
-        answer(MemberOrder.answer(MemberOutcome.NO_SUCH_MEMBER));
+        answer(MembershipRequest.answer(MemberOutcome.NO_SUCH_MEMBER));
 
         assertThat(promotion).isCompletedWithValue(MemberOutcome.DONE);
         assertThat(removal).isCompletedWithValue(MemberOutcome.DONE);
@@ -62,7 +62,7 @@ class MemberOrdersTest {
     void reportsNotALearnerIfEarlierAttemptWasNeverSent() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.NO_LEADER);
-        answer(MemberOrder.answer(MemberOutcome.NOT_A_LEARNER));
+        answer(MembershipRequest.answer(MemberOutcome.NOT_A_LEARNER));
 
         assertThat(promotion).isCompletedWithValue(MemberOutcome.NOT_A_LEARNER);
     }
@@ -70,8 +70,8 @@ class MemberOrdersTest {
     @Test
     void removalHasUnknownOutcomeIfNewLeaderFailsRequest() {
         CompletableFuture<MemberOutcome> removal = sent(orders.remove(2));
-        answer(MemberOrder.underWay());
-        answer(MemberOrder.notLeading());
+        answer(MembershipRequest.inProgress());
+        answer(MembershipRequest.notLeader());
         fail(ReplicationException.Kind.STOPPED);
 
         assertThat(removal).isCompletedExceptionally();

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.session.Condition;
@@ -39,32 +39,32 @@ class MemberSessionTest {
     @TempDir
     private Path temp;
 
-    private final Set<String> kept = ConcurrentHashMap.newKeySet();
-    private final Set<String> notKept = ConcurrentHashMap.newKeySet();
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+    private final Set<String> rolledBack = ConcurrentHashMap.newKeySet();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
     private volatile boolean over;
 
     @Test
     void reportedTransactionOutcomesMatchDataAfterLeaderStops() throws Exception {
-        try (TestCluster cluster = new TestCluster(temp, settings -> {}).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             Datastore first = cluster.member(cluster.follower());
             get(first.databases().create("app"));
             try (Session session = session(first)) {
                 session.execute(Request.of("CREATE TABLE total(n); INSERT INTO total VALUES (0);"
                         + " CREATE TABLE done(id PRIMARY KEY, n)"));
             }
-            ExecutorService threads = Executors.newFixedThreadPool(TestCluster.SIZE * CLIENTS_EACH);
+            ExecutorService threads = Executors.newFixedThreadPool(LoopbackCluster.SIZE * CLIENTS_EACH);
             List<Future<?>> clients = new ArrayList<>();
-            for (int member = 0; member < TestCluster.SIZE; member++) {
+            for (int member = 0; member < LoopbackCluster.SIZE; member++) {
                 Datastore store = cluster.member(member);
                 for (int i = 0; i < CLIENTS_EACH; i++) {
                     String name = member + "." + i;
                     clients.add(threads.submit(() -> work(store, name)));
                 }
             }
-            await("the first", () -> kept.size() >= ENOUGH);
+            await("the first", () -> committed.size() >= ENOUGH);
             cluster.stop(cluster.leader());
-            await("as many with another leader", () -> kept.size() >= 2 * ENOUGH);
+            await("as many with another leader", () -> committed.size() >= 2 * ENOUGH);
             over = true;
             for (Future<?> client : clients) {
                 client.get(60, TimeUnit.SECONDS);
@@ -88,14 +88,14 @@ class MemberSessionTest {
                 String id = name + "." + i;
                 try {
                     increment(session, id);
-                    kept.add(id);
+                    committed.add(id);
                 } catch (SessionException e) {
                     assertThat(e)
                             .matches(failure -> failure.is(Condition.CONFLICT)
                                     || failure.is(Condition.UNREACHABLE)
                                     || failure.is(Condition.CLOSED)
                                     || failure.is(Condition.OUTCOME_UNKNOWN));
-                    (e.is(Condition.OUTCOME_UNKNOWN) ? unknown : notKept).add(id);
+                    (e.is(Condition.OUTCOME_UNKNOWN) ? unknown : rolledBack).add(id);
                     session.rollback();
                 }
             }
@@ -127,8 +127,8 @@ class MemberSessionTest {
             List<String> done = Objects.requireNonNull(rows).first().rows().stream()
                     .map(row -> String.valueOf(row[0]))
                     .toList();
-            assertThat(done).containsAll(kept).doesNotContainAnyElementsOf(notKept);
-            assertThat(kept.size() + unknown.size()).isGreaterThanOrEqualTo(done.size());
+            assertThat(done).containsAll(committed).doesNotContainAnyElementsOf(rolledBack);
+            assertThat(committed.size() + unknown.size()).isGreaterThanOrEqualTo(done.size());
             assertThat(value(session, "SELECT n FROM total")).isEqualTo((long) done.size());
             assertThat(value(session, "SELECT count(DISTINCT n) FROM done")).isEqualTo((long) done.size());
         }

@@ -54,9 +54,9 @@ class NodeFailureTest {
 
             replica(log).fatal(cause);
 
-            assertThat(Failures.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
-            assertThat(Failures.kindOf(store.put(put("b")))).isEqualTo(Kind.STOPPED);
-            assertThat(Failures.kindOf(store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE)))
+            assertThat(FailureKinds.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+            assertThat(FailureKinds.kindOf(store.put(put("b")))).isEqualTo(Kind.STOPPED);
+            assertThat(FailureKinds.kindOf(store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE)))
                     .isEqualTo(Kind.STOPPED);
             assertThat(sink.hasFailed()).isTrue();
             assertThatThrownBy(terminated::get)
@@ -65,7 +65,7 @@ class NodeFailureTest {
             assertThatThrownBy(() -> replica(log).apply(List.of(new CommittedEntry(1, 1, new byte[0]))))
                     .isInstanceOf(DatastoreException.class);
             assertThatThrownBy(() -> replica(log).persist()).isInstanceOf(DatastoreException.class);
-            TestCluster.await("leaving the group", () -> log.closed);
+            LoopbackCluster.await("leaving the group", () -> log.closed);
         }
     }
 
@@ -117,10 +117,10 @@ class NodeFailureTest {
         HashResult hash;
         try (Datastore source = openOnMemory(temp.resolve("source"))) {
             for (int i = 0; i < 20; i++) {
-                TestCluster.put(source, "key-" + i, "value");
+                LoopbackCluster.put(source, "key-" + i, "value");
             }
-            TestCluster.get(source.grantLease(7, 60));
-            hash = TestCluster.get(source.hash(0));
+            LoopbackCluster.get(source.grantLease(7, 60));
+            hash = LoopbackCluster.get(source.hash(0));
             source.node().replica().copyTo(copy);
         }
         ScriptedReplication log = new ScriptedReplication();
@@ -130,8 +130,8 @@ class NodeFailureTest {
             replica(log).install(copy);
 
             // The write may be in the snapshot, and no later entry would reveal that.
-            assertThat(Failures.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
-            assertThat(TestCluster.get(store.hash(0))).isEqualTo(hash);
+            assertThat(FailureKinds.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+            assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
             assertThat(store.node().state().leases().exists(7)).isTrue();
             assertThat(replica(log).appliedIndex()).isEqualTo(store.status().appliedIndex());
         }
@@ -142,17 +142,17 @@ class NodeFailureTest {
         Path dir = temp.resolve("d");
         String value = "value-to-be-damaged".repeat(20);
         try (Datastore store = openOnMemory(dir)) {
-            TestCluster.put(store, "a", value);
+            LoopbackCluster.put(store, "a", value);
         }
         flipABit(dir.resolve("db/quorlite.db"), value);
 
         try (Datastore store = openOnMemory(dir)) {
             CompletableFuture<?> read = store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE);
 
-            assertThat(Failures.kindOf(read)).isEqualTo(Kind.CORRUPT);
+            assertThat(FailureKinds.kindOf(read)).isEqualTo(Kind.CORRUPT);
             assertThat(store.status().alarms()).contains("CORRUPT");
-            TestCluster.put(store, "b", "1");
-            assertThat(TestCluster.get(
+            LoopbackCluster.put(store, "b", "1");
+            assertThat(LoopbackCluster.get(
                                     store.range(Op.Range.of(KeyRange.single(Bytes.utf8("b"))), ReadLevel.LINEARIZABLE))
                             .kvs())
                     .hasSize(1);
@@ -166,7 +166,7 @@ class NodeFailureTest {
         Path dir = temp.resolve("source");
         String value = "value-to-be-copied".repeat(20);
         try (Datastore store = openOnMemory(dir)) {
-            TestCluster.put(store, "a", value);
+            LoopbackCluster.put(store, "a", value);
         }
         flipABit(dir.resolve("db/quorlite.db"), value);
 

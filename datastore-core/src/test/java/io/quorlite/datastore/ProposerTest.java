@@ -86,7 +86,7 @@ class ProposerTest {
 
         proposer.applied(4, List.of(), List.of());
 
-        assertThat(Failures.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
+        assertThat(FailureKinds.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
         assertThat(alive).isNotDone();
     }
 
@@ -97,7 +97,7 @@ class ProposerTest {
 
         replication.take().listener().sent(3);
 
-        assertThat(Failures.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
+        assertThat(FailureKinds.kindOf(lost)).isEqualTo(Kind.LEADER_CHANGED);
     }
 
     @Test
@@ -109,7 +109,7 @@ class ProposerTest {
         now = 1_000;
         proposer.expire();
 
-        assertThat(Failures.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+        assertThat(FailureKinds.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -147,7 +147,7 @@ class ProposerTest {
         proposer.expire();
         proposer.leaderKnown();
 
-        assertThat(Failures.kindOf(result)).isEqualTo(Kind.NO_LEADER);
+        assertThat(FailureKinds.kindOf(result)).isEqualTo(Kind.NO_LEADER);
         assertThat(replication.sent).isEmpty();
     }
 
@@ -158,7 +158,7 @@ class ProposerTest {
         replication.take().listener().refused(reason(ReplicationException.Kind.NOT_LEADER));
         proposer.leaderKnown();
 
-        assertThat(Failures.kindOf(result)).isEqualTo(Kind.NO_LEADER);
+        assertThat(FailureKinds.kindOf(result)).isEqualTo(Kind.NO_LEADER);
         assertThat(replication.sent).isEmpty();
     }
 
@@ -168,10 +168,10 @@ class ProposerTest {
             propose(i);
         }
 
-        assertThat(Failures.kindOf(propose(0))).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(propose(0))).isEqualTo(Kind.OVERLOADED);
 
         Op.Put huge = Op.Put.of(Bytes.utf8("key"), Bytes.wrap(new byte[replication.entryBytesMax()]));
-        assertThat(Failures.kindOf(
+        assertThat(FailureKinds.kindOf(
                         new Proposer(replication, ORIGIN, 1_000, () -> now).propose(new Command.Write(Txn.of(huge)))))
                 .isEqualTo(Kind.REQUEST_TOO_LARGE);
     }
@@ -186,7 +186,7 @@ class ProposerTest {
         CompletableFuture<Outcome> behind = proposer.proposeForClient(put(1));
         now = 501;
 
-        assertThat(Failures.kindOf(proposer.proposeForClient(put(2)))).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(proposer.proposeForClient(put(2)))).isEqualTo(Kind.OVERLOADED);
         assertThat(propose(3)).isNotDone();
 
         apply(replication.take(), 1); // sends the queued commands
@@ -217,7 +217,7 @@ class ProposerTest {
         assertThat(result).isNotDone();
         proposer.expire();
 
-        assertThat(Failures.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+        assertThat(FailureKinds.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -228,12 +228,12 @@ class ProposerTest {
         }
         CompletableFuture<Outcome> waiting = propose(99);
 
-        proposer.stop(Refusals.stopped());
+        proposer.stop(ExceptionMapper.stopped());
 
         assertThat(sent)
-                .allSatisfy(result -> assertThat(Failures.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN));
-        assertThat(Failures.kindOf(waiting)).isEqualTo(Kind.STOPPED);
-        assertThat(Failures.kindOf(propose(100))).isEqualTo(Kind.STOPPED);
+                .allSatisfy(result -> assertThat(FailureKinds.kindOf(result)).isEqualTo(Kind.OUTCOME_UNKNOWN));
+        assertThat(FailureKinds.kindOf(waiting)).isEqualTo(Kind.STOPPED);
+        assertThat(FailureKinds.kindOf(propose(100))).isEqualTo(Kind.STOPPED);
     }
 
     /** Memory may be available again a moment later, and nothing else would restart sending. */
@@ -247,31 +247,31 @@ class ProposerTest {
             public void propose(byte[] entry, ProposalListener listener) {
                 if (!failed) {
                     failed = true;
-                    throw new WantOfMemory(alsoToSaySo);
+                    throw new SimulatedOutOfMemory(alsoToSaySo);
                 }
                 super.propose(entry, listener);
             }
         };
         Proposer failing = new Proposer(poor, ORIGIN, 1_000, () -> now);
         if (alsoToSaySo) {
-            assertThatThrownBy(() -> failing.propose(put(1))).isInstanceOf(WantOfMemory.class);
+            assertThatThrownBy(() -> failing.propose(put(1))).isInstanceOf(SimulatedOutOfMemory.class);
         } else {
             CompletableFuture<Outcome> first = failing.propose(put(1));
             now = 1_000;
             failing.expire();
-            assertThat(Failures.kindOf(first)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+            assertThat(FailureKinds.kindOf(first)).isEqualTo(Kind.OUTCOME_UNKNOWN);
         }
         failing.propose(put(2));
         assertThat(poor.sent).hasSize(1);
     }
 
     /** A stand-in for {@code OutOfMemoryError}, which would abort the test run. */
-    private static final class WantOfMemory extends Error {
+    private static final class SimulatedOutOfMemory extends Error {
         private static final long serialVersionUID = 1;
 
         private final boolean alsoToSaySo;
 
-        WantOfMemory(boolean alsoToSaySo) {
+        SimulatedOutOfMemory(boolean alsoToSaySo) {
             this.alsoToSaySo = alsoToSaySo;
         }
 

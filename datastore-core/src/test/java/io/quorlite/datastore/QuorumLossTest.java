@@ -1,15 +1,15 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.directory.CutShort;
+import io.quorlite.directory.DivergedMarker;
+import io.quorlite.directory.InterruptedRecovery;
 import io.quorlite.directory.MemberIdentity;
-import io.quorlite.directory.OutvotedMark;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -65,7 +65,7 @@ class QuorumLossTest {
             assertThat(put(survivor, "after", "1")).isEqualTo(WRITES + 2);
 
             try (Datastore old = Datastore.open(cluster.config("n2").build())) {
-                assertThat(Failures.kindOf(old.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
+                assertThat(FailureKinds.kindOf(old.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
                 assertThat(old.terminated()).isNotDone();
             }
             assertThat(survivor.status().replication().isLeader()).isTrue();
@@ -88,7 +88,7 @@ class QuorumLossTest {
         try (GrowingCluster cluster = stoppedThree()) {
             Path directory = cluster.directory("n3");
             assertThat(QuorumLoss.isKnownWrong(directory)).isFalse();
-            OutvotedMark.of(
+            DivergedMarker.of(
                             directory.resolve("db/quorlite.db"),
                             QuorumLoss.inspect(directory).clusterId())
                     .set();
@@ -105,7 +105,7 @@ class QuorumLossTest {
     @ValueSource(strings = {"new identity", "database", "log"})
     void nextStartFinishesRecoveryOnceNewIdentityIsWritten(String step) throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
-            CutShort.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
+            InterruptedRecovery.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
 
             Datastore survivor = cluster.open("n3", cluster.config("n3").build());
 
@@ -119,7 +119,7 @@ class QuorumLossTest {
     @ValueSource(strings = {"old identity kept", "new identity", "database", "log"})
     void recoveryCanBeRepeatedAfterCrashAtAnyStep(String step) throws Exception {
         try (GrowingCluster cluster = stoppedThree()) {
-            CutShort.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
+            InterruptedRecovery.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
 
             QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
             QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
@@ -133,7 +133,7 @@ class QuorumLossTest {
         try (GrowingCluster cluster = stoppedThree()) {
             LogPosition before = QuorumLoss.inspect(cluster.directory("n3"));
 
-            CutShort.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, "old identity kept");
+            InterruptedRecovery.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, "old identity kept");
 
             assertThat(QuorumLoss.inspect(cluster.directory("n3"))).isEqualTo(before);
             for (String name : List.of("n1", "n2", "n3")) {

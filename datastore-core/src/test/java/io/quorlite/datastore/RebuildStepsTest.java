@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,7 +59,7 @@ class RebuildStepsTest {
             await("the log, begun anew", () -> log.restarts.get() == 1);
             replica(log).apply(List.of(new CommittedEntry(1, 2, new byte[0])));
 
-            assertThat(Failures.kindOf(waiting)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+            assertThat(FailureKinds.kindOf(waiting)).isEqualTo(Kind.OUTCOME_UNKNOWN);
         }
     }
 
@@ -83,7 +83,7 @@ class RebuildStepsTest {
     void divergedMemberRefusesToSendSnapshot() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
             HashTrail trail = store.node().integrity().trail();
-            assertThat(trail.silence(trail.life())).isTrue();
+            assertThat(trail.markDiverged(trail.generation())).isTrue();
 
             assertThatThrownBy(() -> store.node().replica().copyTo(temp.resolve("copy.db")))
                     .isInstanceOf(IOException.class)
@@ -95,7 +95,8 @@ class RebuildStepsTest {
     void verdictOnReplacedDatabaseDoesNotAffectNewOne() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
             Integrity integrity = store.node().integrity();
-            assertThat(integrity.trail().silence(integrity.trail().life())).isTrue();
+            assertThat(integrity.trail().markDiverged(integrity.trail().generation()))
+                    .isTrue();
             integrity.replaced();
 
             integrity.replaceOutvoted();
@@ -130,7 +131,7 @@ class RebuildStepsTest {
             StoreState state = store.node().state();
             state.takeOutOfService(Rebuild.outOfService());
 
-            state.replaceDamaged(copy, 1);
+            state.replaceCorrupt(copy, 1);
 
             assertThat(state.position().appliedTerm()).isEqualTo(5);
             assertThat(replica(log).appliedIndex()).isEqualTo(1);

@@ -1,12 +1,12 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.command.Command;
-import io.quorlite.directory.OutvotedMark;
+import io.quorlite.directory.DivergedMarker;
 import io.quorlite.history.SqliteStore;
 import io.quorlite.history.Store;
 import io.quorlite.history.StorePosition;
@@ -51,12 +51,12 @@ class RebuildTest {
     @TempDir
     static Path temp;
 
-    private static TestCluster cluster;
+    private static LoopbackCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new TestCluster(temp, settings -> {}).startAll();
-        for (int member = 0; member < TestCluster.SIZE; member++) {
+        cluster = new LoopbackCluster(temp, settings -> {}).startAll();
+        for (int member = 0; member < LoopbackCluster.SIZE; member++) {
             Path founding = temp.resolve("n" + member + "/founding");
             await("the cluster's version, noted in each directory", () -> Files.notExists(founding));
         }
@@ -104,7 +104,7 @@ class RebuildTest {
         awaitRebuilt(victim);
 
         writers.awaitAcknowledged(50);
-        requireAll(writers.stop(), writers.refused());
+        requireAll(writers.stop(), writers.failed());
         assertThat(sink.hasFailed()).isTrue();
         for (Datastore member : cluster.members()) {
             assertThat(get(member.range(Op.Range.of(KeyRange.single(Bytes.utf8("needle"))), ReadLevel.LINEARIZABLE))
@@ -117,7 +117,7 @@ class RebuildTest {
     @Test
     void memberWithUnopenableDatabaseIsRebuiltBeforeServing() throws Exception {
         int victim = cluster.follower();
-        Datastore other = cluster.member((victim + 1) % TestCluster.SIZE);
+        Datastore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         put(other, "a-key-that-rots", "value");
         cluster.awaitEqual();
         cluster.stop(victim);
@@ -133,15 +133,15 @@ class RebuildTest {
 
     @Test
     void divergedFollowerIsRebuilt() throws Exception {
-        goWrongUnderLoad(cluster.follower());
+        divergeUnderLoad(cluster.follower());
     }
 
     @Test
     void divergedLeaderTransfersLeadershipAndIsRebuilt() throws Exception {
-        goWrongUnderLoad(cluster.leader());
+        divergeUnderLoad(cluster.leader());
     }
 
-    private static void goWrongUnderLoad(int victim) throws Exception {
+    private static void divergeUnderLoad(int victim) throws Exception {
         Datastore store = cluster.member(victim);
         long rebuilt = store.node().integrity().rebuilds();
         Writers writers = new Writers(cluster, 4);
@@ -150,16 +150,16 @@ class RebuildTest {
         cluster.members().forEach(member -> member.node().integrity().replaced()); // as after a restart
         cluster.awaitCompared();
 
-        store.node().state().write(RebuildTest::grantWhatNobodyElseHas);
+        store.node().state().write(RebuildTest::diverge);
         awaitRebuilt(victim);
 
         writers.awaitAcknowledged(50);
-        requireAll(writers.stop(), writers.refused());
+        requireAll(writers.stop(), writers.failed());
         assertThat(store.node().integrity().rebuilds()).isEqualTo(rebuilt + 1);
-        assertNobodyIsWrong();
+        assertNoMemberDiverged();
     }
 
-    private static void assertNobodyIsWrong() {
+    private static void assertNoMemberDiverged() {
         assertThat(cluster.members())
                 .noneMatch(member -> member.node().state().leases().exists(NEVER_GRANTED));
     }
@@ -168,14 +168,14 @@ class RebuildTest {
     void memberMarkedAsDivergedIsRebuiltAfterRestart() throws Exception {
         int victim = cluster.follower();
         Path database = temp.resolve("n" + victim + "/db/quorlite.db");
-        OutvotedMark mark = cluster.member(victim).node().state().outvoted();
+        DivergedMarker mark = cluster.member(victim).node().state().outvoted();
         cluster.stop(victim);
         change(database);
         mark.set();
 
         cluster.start(victim);
 
-        assertNobodyIsWrong();
+        assertNoMemberDiverged();
         assertThat(mark.isSet()).isFalse();
         cluster.awaitEqual();
     }
@@ -194,7 +194,7 @@ class RebuildTest {
         Path kept = Files.copy(database, temp.resolve("kept.db"));
         change(database);
         cluster.startAll();
-        Datastore sound = cluster.member((victim + 1) % TestCluster.SIZE);
+        Datastore sound = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         put(sound, "after", "1");
 
         await("alarm", () -> {
@@ -204,7 +204,7 @@ class RebuildTest {
         assertThat(sound.alarms().all())
                 .containsExactly(
                         new Alarm(cluster.member(victim).status().replication().memberId(), Alarm.Type.CORRUPT));
-        assertThat(Failures.kindOf(sound.put(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("b")))))
+        assertThat(FailureKinds.kindOf(sound.put(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("b")))))
                 .isEqualTo(DatastoreException.Kind.CORRUPT);
         assertThat(cluster.members()).noneMatch(member -> member.counts().isDamaged());
 
@@ -264,7 +264,7 @@ class RebuildTest {
     /** Runs the members' periodic scrub and hash check immediately. */
     private static void tick(List<Datastore> members) {
         for (Datastore member : members) {
-            member.node().integrity().scrub().look();
+            member.node().integrity().scrub().scheduleSlice();
             member.node().integrity().check().tick();
         }
     }
@@ -273,7 +273,7 @@ class RebuildTest {
     private static void awaitRebuilt(int victim) throws Exception {
         long id = cluster.member(victim).status().replication().memberId();
         Alarm corrupt = new Alarm(id, Alarm.Type.CORRUPT);
-        Datastore other = cluster.member((victim + 1) % TestCluster.SIZE);
+        Datastore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         await("alarm", () -> {
             tick();
             return other.alarms().all().contains(corrupt);
@@ -329,14 +329,14 @@ class RebuildTest {
                     leases,
                     SystemTable.of(store.takeRecords()),
                     position.stateHash());
-            grantWhatNobodyElseHas(store, machine);
+            diverge(store, machine);
         }
     }
 
     /**
      * Makes the member diverge as a bug or a memory error would: all row checksums are valid, but the state differs.
      */
-    private static void grantWhatNobodyElseHas(Store store, KvStateMachine machine) {
+    private static void diverge(Store store, KvStateMachine machine) {
         StorePosition position = store.position();
         store.begin();
         machine.apply(new Command.LeaseGrant(NEVER_GRANTED, 3600));
@@ -346,7 +346,7 @@ class RebuildTest {
     @Test
     void upToDateMemberRepairsTwoMembersCorruptAtStartup() throws Exception {
         int healthy = cluster.leader();
-        List<Integer> corrupt = List.of((healthy + 1) % TestCluster.SIZE, (healthy + 2) % TestCluster.SIZE);
+        List<Integer> corrupt = List.of((healthy + 1) % LoopbackCluster.SIZE, (healthy + 2) % LoopbackCluster.SIZE);
         String key = "a key that is corrupted on two members";
         put(cluster.member(healthy), key, "1");
         cluster.awaitEqual();
@@ -366,7 +366,7 @@ class RebuildTest {
         }
 
         for (CompletableFuture<Datastore> start : starts) {
-            assertThat(get(start).node().state().isDamaged()).isFalse();
+            assertThat(get(start).node().state().isCorrupt()).isFalse();
         }
         cluster.awaitEqual();
     }

@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +44,7 @@ class RemovalTest {
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(RemovedFromClusterException.class)
                     .hasMessageContaining("n3 was removed from its cluster");
-            assertThat(Failures.kindOf(gone.put(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("1")))))
+            assertThat(FailureKinds.kindOf(gone.put(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("1")))))
                     .isEqualTo(Kind.STOPPED);
             cluster.stop("n3");
             assertThatThrownBy(() -> cluster.start("n3"))

@@ -49,7 +49,7 @@ class RestoreProposalsTest {
     void overloadedUploadStepFailsAsOverloaded() {
         refusals.add(Kind.OVERLOADED);
 
-        assertThatThrownBy(() -> steps.take(new RestoreStep.Begin(7, 1)))
+        assertThatThrownBy(() -> steps.propose(new RestoreStep.Begin(7, 1)))
                 .isInstanceOfSatisfying(
                         DatastoreException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(Kind.OVERLOADED));

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +103,7 @@ class RestoreTest {
                     .extracting(message -> ((WatchMessage.Compacted) message).compactRevision())
                     .containsExactly(restored.revision());
         }
-        assertThat(Failures.kindOf(restored.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
+        assertThat(FailureKinds.kindOf(restored.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
     }
 
@@ -173,7 +173,7 @@ class RestoreTest {
         Datastore second = cluster.start("second");
 
         assertThat(second.revision()).isGreaterThan(Math.max(seen, revision + BackupFile.REVISIONS_SKIPPED));
-        assertThat(Failures.kindOf(second.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
+        assertThat(FailureKinds.kindOf(second.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
     }
 

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.integrity.Verdict;
+import io.quorlite.integrity.HashVerdict;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
@@ -34,7 +34,7 @@ final class ScriptedFollower extends ScriptedReplication {
 
     @Override
     public CompletableFuture<byte[]> askLeader(byte[] question) {
-        return CompletableFuture.completedFuture(new HashQuestion.Answer(Verdict.SOUND, false, Set.of()).encode());
+        return CompletableFuture.completedFuture(new HashRequest.Response(HashVerdict.SOUND, false, Set.of()).encode());
     }
 
     @Override

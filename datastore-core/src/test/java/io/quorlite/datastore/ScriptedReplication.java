@@ -28,7 +28,7 @@ class ScriptedReplication implements Replication {
 
     final List<Sent> sent = new CopyOnWriteArrayList<>();
     final List<CompletableFuture<Long>> barriers = new ArrayList<>();
-    final List<CompletableFuture<byte[]>> questions = new ArrayList<>();
+    final List<CompletableFuture<byte[]>> leaderRequests = new ArrayList<>();
 
     /** Removes and returns the oldest proposed entry. */
     Sent take() {
@@ -61,7 +61,7 @@ class ScriptedReplication implements Replication {
     @Override
     public CompletableFuture<byte[]> askLeader(byte[] question) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        questions.add(answer);
+        leaderRequests.add(answer);
         return answer;
     }
 

@@ -43,8 +43,8 @@ final class SimulatedClients {
     private long lastTwice; // the latest known revision whose transaction wrote a key twice
     private long compacted = 1;
     private boolean stopping;
-/** Clients send only probes until this time, so that watches meet a restored revision before any write follows it. */
-private long quietUntilNanos;
+    /** Clients send only probes until this time, so that watches meet a restored revision before any write follows it. */
+    private long quietUntilNanos;
 
     /**
      * Creates the clients.
@@ -87,7 +87,7 @@ private long quietUntilNanos;
         }
         SimulatedMember member = simulation.pick(running);
         Request request = probes.isEmpty() ? request(calls.size()) : probes.remove();
-        String life = member.life();
+        String life = member.processRun();
         SimulatedCall call = new SimulatedCall(
                 calls.size(),
                 life,
@@ -134,7 +134,7 @@ private long quietUntilNanos;
                 floor = Math.max(floor, seen);
             }
         } else {
-            DatastoreException refusal = Refusals.of(failure);
+            DatastoreException refusal = ExceptionMapper.of(failure);
             call.failure = refusal.kind();
             call.resultTooLarge = refusal.isResultTooLarge();
         }
@@ -144,7 +144,8 @@ private long quietUntilNanos;
     }
 
     /** Notes that a restore was acknowledged, and probes the revision at which the cluster continues. */
-    void restored(long revision) { quietUntilNanos = simulation.nowNanos() + Simulation.SECOND;
+    void restored(long revision) {
+        quietUntilNanos = simulation.nowNanos() + Simulation.SECOND;
         floor = Math.max(floor, revision);
         compacted = Math.max(compacted, revision);
         probeBoundary(revision);

@@ -29,7 +29,7 @@ final class SimulatedCluster {
     private final List<Member> initialMembers;
     private final MemoryGroup group;
     private final @Nullable MapStores maps;
-    private final OlderDatabases databases = new OlderDatabases(); // used if members store their state in SQLite
+    private final PowerLossStores databases = new PowerLossStores(); // used if members store their state in SQLite
     private final Store.Factory stores;
     private final TreeMap<Long, SimulatedMember> members = new TreeMap<>();
     private final CommittedLog committed;
@@ -150,7 +150,7 @@ final class SimulatedCluster {
     }
 
     /** Returns whether {@code memberId} can reach a quorum of voters. */
-    boolean hasMajority(long memberId) {
+    boolean hasQuorum(long memberId) {
         SimulatedMember self = runningMember(memberId);
         if (self == null || self.isCutOff()) {
             return false;
@@ -164,14 +164,14 @@ final class SimulatedCluster {
 
     private boolean present(long memberId) {
         SimulatedMember found = members.get(memberId);
-        return found != null && found.isPresent();
+        return found != null && found.isReachable();
     }
 
     private List<Member> voters() {
         return group.members().stream().filter(member -> !member.learner()).toList();
     }
 
-    boolean leadsTruly(long memberId, long term) {
+    boolean isActualLeader(long memberId, long term) {
         return leader == memberId && group.term() == term && runningMember(memberId) != null;
     }
 
@@ -179,7 +179,7 @@ final class SimulatedCluster {
     long electable(long notThis) {
         List<Long> candidates = voters().stream()
                 .map(Member::id)
-                .filter(id -> id != notThis && present(id) && hasMajority(id))
+                .filter(id -> id != notThis && present(id) && hasQuorum(id))
                 .toList();
         return candidates.isEmpty() ? 0 : simulation.pick(candidates);
     }
@@ -231,7 +231,7 @@ final class SimulatedCluster {
     }
 
     /** Returns the running member with the highest applied index, or null if none is running. */
-    @Nullable SimulatedMember furthest() {
+    @Nullable SimulatedMember mostUpToDate() {
         return running().stream()
                 .max(Comparator.comparingLong(member -> member.replica().appliedIndex()))
                 .orElse(null);

@@ -35,7 +35,7 @@ final class SimulatedMember {
     private final Path directory;
     private final long clockNanos;
     private final List<SimulatedExecutor> executors = new ArrayList<>();
-    private final OlderSqlFiles sqlFiles;
+    private final PowerLossSqlFiles sqlFiles;
     private final Map<String, HeapLimits> heaps = new TreeMap<>();
     private @Nullable SimulatedExecutor sql;
     private @Nullable Datastore store;
@@ -44,18 +44,18 @@ final class SimulatedMember {
     private boolean paused;
     private boolean cutOff;
     private boolean dying;
-    private boolean wantsCopy;
+    private boolean snapshotRequested;
     private long persistedIndex;
     private long quietSinceNanos;
     private int copies;
-    private int lives;
+    private int starts;
 
     SimulatedMember(SimulatedCluster cluster, Member self, Path directory) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.self = self;
         this.directory = directory;
-        this.sqlFiles = new OlderSqlFiles(directory);
+        this.sqlFiles = new PowerLossSqlFiles(directory);
         this.clockNanos = simulation.random().nextLong(); // a monotonic clock has an arbitrary origin
     }
 
@@ -68,11 +68,11 @@ final class SimulatedMember {
     }
 
     /** Returns an id of the current process run: the member's name and its number of starts. */
-    String life() {
-        return name() + "/" + lives;
+    String processRun() {
+        return name() + "/" + starts;
     }
 
-    /** Returns the heap of each of this member's process runs, by {@link #life}. */
+    /** Returns the heap of each of this member's process runs, by {@link #processRun}. */
     Map<String, HeapLimits> heaps() {
         return heaps;
     }
@@ -81,14 +81,16 @@ final class SimulatedMember {
         return store != null;
     }
 
-    boolean isLosingPower() { return dying; }
+    boolean isLosingPower() {
+        return dying;
+    }
 
-boolean isPaused() {
+    boolean isPaused() {
         return paused;
     }
 
     /** Returns whether other members can reach this member. */
-    boolean isPresent() {
+    boolean isReachable() {
         return isRunning() && !paused && !cutOff;
     }
 
@@ -97,7 +99,7 @@ boolean isPaused() {
     }
 
     long quietNanos() {
-        return isPresent() ? 0 : simulation.nowNanos() - quietSinceNanos;
+        return isReachable() ? 0 : simulation.nowNanos() - quietSinceNanos;
     }
 
     Datastore store() {
@@ -119,7 +121,7 @@ boolean isPaused() {
     }
 
     void start() throws IOException {
-        lives++;
+        starts++;
         DatastoreConfig.Builder config = DatastoreConfig.builder(directory)
                 .name(name())
                 .peers(cluster.initialMembers())
@@ -138,9 +140,9 @@ boolean isPaused() {
         LongSupplier clock = () -> clockNanos + cluster.mutant().clock(simulation.nowNanos());
         // Heaps differ between members and restarts, and must not affect the state that a log entry produces.
         HeapLimits heap = simulation.chance(0.4) ? SMALL_HEAP : LARGE_HEAP;
-        heaps.put(life(), heap);
-        Surroundings surroundings =
-                Disks.endless(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
+        heaps.put(processRun(), heap);
+        MemberEnvironment surroundings =
+                Disks.unlimited(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
         Datastore opened = Datastore.open(config.build(), (settings, identity, data) -> network, surroundings);
         store = opened;
         long applied = opened.node().state().position().appliedIndex();
@@ -207,18 +209,18 @@ boolean isPaused() {
     }
 
     /** Makes the member install another member's snapshot when it receives its next entries. */
-    void wantCopy() {
-        wantsCopy = true;
+    void requestSnapshot() {
+        snapshotRequested = true;
     }
 
     /** Returns and clears the request for a snapshot. Always false on the leader, which never installs one. */
-    boolean takeWantsCopy() {
-        boolean wants = wantsCopy && !replication().status().isLeader();
-        wantsCopy = false;
+    boolean takeSnapshotRequest() {
+        boolean wants = snapshotRequested && !replication().status().isLeader();
+        snapshotRequested = false;
         return wants;
     }
 
-    Path nextCopy() {
+    Path nextSnapshotPath() {
         return directory.resolve("staging").resolve("copy-" + ++copies);
     }
 

@@ -50,8 +50,8 @@ final class SimulatedReplica implements Replica {
     @Override
     public void apply(List<CommittedEntry> entries) {
         entries.forEach(cluster.committed()::seen);
-        if (member.takeWantsCopy()) {
-            installCopyOfAnother();
+        if (member.takeSnapshotRequest()) {
+            installSnapshotOfAnother();
         }
         if (entries.stream().anyMatch(SimulatedReplica::loadsBackup)) {
             member.withImmediateSql(() -> real.apply(entries));
@@ -76,12 +76,12 @@ final class SimulatedReplica implements Replica {
         cluster.simulation().trace(() -> member.name() + " applied " + appliedIndex());
     }
 
-    private void installCopyOfAnother() {
-        SimulatedMember source = cluster.furthest();
+    private void installSnapshotOfAnother() {
+        SimulatedMember source = cluster.mostUpToDate();
         if (source == null || source == member || source.replica().appliedIndex() <= appliedIndex()) {
             return;
         }
-        Path copy = member.nextCopy();
+        Path copy = member.nextSnapshotPath();
         try {
             DatabaseCopy made = source.replica().copyTo(copy);
             cluster.simulation()

@@ -25,7 +25,7 @@ class SimulatedReplication implements Replication {
     private static final double ANSWER_LOST = 0.02;
     private static final double REQUEST_LOST = 0.02;
 
-    private static final ProposalListener UNHEARD = new ProposalListener() {
+    private static final ProposalListener IGNORING_LISTENER = new ProposalListener() {
         @Override
         public void sent(long term) {}
 
@@ -108,12 +108,12 @@ class SimulatedReplication implements Replication {
      */
     private void replicate(byte[] entry, ProposalListener listener, long term, SimulatedMember leading, boolean local) {
         simulation.after(fsync(), () -> {
-            if (!cluster.leadsTruly(leading.id(), term)) {
+            if (!cluster.isActualLeader(leading.id(), term)) {
                 answer(local, listener, () -> listener.unknown(leaderChanged()));
-            } else if (!cluster.hasMajority(leading.id())) {
+            } else if (!cluster.hasQuorum(leading.id())) {
                 simulation.after(RETRY_NANOS, () -> replicate(entry, listener, term, leading, local));
             } else {
-                leading.replication().inner.propose(entry, UNHEARD);
+                leading.replication().inner.propose(entry, IGNORING_LISTENER);
                 cluster.committed().appended(cluster.group().lastIndex(), simulation.nowNanos());
                 if (!local && simulation.chance(ANSWER_LOST)) {
                     lost(listener);
@@ -135,22 +135,22 @@ class SimulatedReplication implements Replication {
     /** Simulates a lost request or response. The caller notices through a closed connection or a timeout. */
     private void lost(ProposalListener listener) {
         long nanos = simulation.chance(0.5) ? latency() : simulation.between(Simulation.MILLI, 5 * Simulation.SECOND);
-        simulation.after(nanos, () -> tellLost(listener, new ReplicationException(Kind.TIMEOUT, "no answer")));
+        simulation.after(nanos, () -> reportLost(listener, new ReplicationException(Kind.TIMEOUT, "no answer")));
     }
 
-    void tellLost(ProposalListener listener, ReplicationException reason) {
+    void reportLost(ProposalListener listener, ReplicationException reason) {
         listener.unknown(reason);
     }
 
     @Override
     public CompletableFuture<Long> readBarrier() {
-        return asked((leading, term) -> {
-            long index = cluster.leadsTruly(leading.id(), term)
+        return requestFromLeader((leading, term) -> {
+            long index = cluster.isActualLeader(leading.id(), term)
                     ? cluster.group().lastIndex()
                     : leading.replica().appliedIndex();
             CompletableFuture<Long> confirmed = new CompletableFuture<>();
             simulation.after(latency() + latency(), () -> {
-                if (!cluster.leadsTruly(leading.id(), term) || !cluster.hasMajority(leading.id())) {
+                if (!cluster.isActualLeader(leading.id(), term) || !cluster.hasQuorum(leading.id())) {
                     confirmed.completeExceptionally(leaderChanged());
                 } else {
                     confirmed.complete(index);
@@ -162,15 +162,15 @@ class SimulatedReplication implements Replication {
 
     @Override
     public CompletableFuture<byte[]> askLeader(byte[] question) {
-        return asked((leading, term) -> leading.replica().answer(question));
+        return requestFromLeader((leading, term) -> leading.replica().answer(question));
     }
 
     /** A request that a member handles as the leader of a term, for itself or for a follower. */
-    private interface Question<T> {
+    private interface LeaderRequest<T> {
         CompletableFuture<T> answer(SimulatedMember leading, long term);
     }
 
-    private <T> CompletableFuture<T> asked(Question<T> question) {
+    private <T> CompletableFuture<T> requestFromLeader(LeaderRequest<T> question) {
         if (closed) {
             return CompletableFuture.failedFuture(stopped());
         }
@@ -185,7 +185,7 @@ class SimulatedReplication implements Replication {
         return result;
     }
 
-    private <T> void ask(Question<T> question, long leader, long term, CompletableFuture<T> result) {
+    private <T> void ask(LeaderRequest<T> question, long leader, long term, CompletableFuture<T> result) {
         SimulatedMember leading = cluster.runningMember(leader);
         if (leading == null || leader != member.id() && !cluster.connected(member.id(), leader)) {
             simulation.after(
@@ -242,7 +242,7 @@ class SimulatedReplication implements Replication {
     public CompletableFuture<Void> transferLeadership(long memberId) {
         return later(() -> {
             long target = memberId == 0 ? cluster.electable(member.id()) : memberId;
-            if (target == 0 || !cluster.connected(member.id(), target) || !cluster.hasMajority(target)) {
+            if (target == 0 || !cluster.connected(member.id(), target) || !cluster.hasQuorum(target)) {
                 return CompletableFuture.failedFuture(new ReplicationException(Kind.TIMEOUT, "nobody took it"));
             }
             cluster.elected(target);
@@ -262,7 +262,7 @@ class SimulatedReplication implements Replication {
         long term = knownTerm;
         CompletableFuture<Void> result = new CompletableFuture<>();
         simulation.after(latency() + fsync(), () -> {
-            CompletableFuture<Void> done = cluster.leadsTruly(member.id(), term) && cluster.hasMajority(member.id())
+            CompletableFuture<Void> done = cluster.isActualLeader(member.id(), term) && cluster.hasQuorum(member.id())
                     ? action.get()
                     : CompletableFuture.failedFuture(leaderChanged());
             done.whenComplete((value, failure) -> simulation.after(latency(), () -> {

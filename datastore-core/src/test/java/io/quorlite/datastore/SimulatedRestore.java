@@ -35,7 +35,7 @@ final class SimulatedRestore {
         steps.add(new RestoreStep.Begin(ID, content.length));
         for (int i = 1; i <= PIECES; i++) {
             Bytes piece = Bytes.wrap(Arrays.copyOfRange(content, (int) staged.staged(), content.length * i / PIECES));
-            steps.add(new RestoreStep.Piece(ID, staged.staged(), piece));
+            steps.add(new RestoreStep.Chunk(ID, staged.staged(), piece));
             staged = staged.with(piece);
         }
         steps.add(new RestoreStep.Load(ID, staged.hash(), REVISION));

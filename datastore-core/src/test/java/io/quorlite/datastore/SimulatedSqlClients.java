@@ -113,7 +113,7 @@ final class SimulatedSqlClients {
         Databases databases = member.store().databases();
         for (String name : databases.names()) {
             @Nullable SqlDatabase database = databases.database(name);
-            if (database == null || database.needsCopy()) {
+            if (database == null || database.needsSnapshot()) {
                 breaches.add("sql: " + member.name() + " does not have " + name);
             } else {
                 boolean empty = SteppedWrite.rows(database, "SELECT 1 FROM sqlite_schema WHERE name = 't'")

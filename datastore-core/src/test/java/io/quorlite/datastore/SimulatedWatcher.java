@@ -1,5 +1,4 @@
 package io.quorlite.datastore;
-import org.jspecify.annotations.Nullable;
 
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -10,26 +9,28 @@ import io.quorlite.watch.WatchSink;
 import io.quorlite.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated client with one watch stream on one member. It applies backpressure at random. */
 final class SimulatedWatcher implements WatchSink {
     private final Simulation simulation;
     final String member;
-private final SimulatedMember host;
+    private final SimulatedMember host;
     final WatchStream stream;
     final List<WatchRequest> requests = new ArrayList<>();
-    final List<WatchMessage> said = new ArrayList<>();
-    private final boolean silent; // stops reading until the faults are healed
+    final List<WatchMessage> received = new ArrayList<>();
+    private final boolean stalled; // stops reading until the faults are healed
     private final boolean slow; // reads one message at a time, so it usually lags
-    private int room = 5;
+    private int credit = 5;
     boolean failed;
-/** The error that ended the stream while its member kept running; null if there was none. */
-@Nullable Throwable unexpectedFailure;
+    /** The error that ended the stream while its member kept running; null if there was none. */
+    @Nullable Throwable unexpectedFailure;
 
     SimulatedWatcher(Simulation simulation, SimulatedMember member) {
         this.simulation = simulation;
-        this.member = member.name(); this.host = member;
-        this.silent = simulation.chance(0.15);
+        this.member = member.name();
+        this.host = member;
+        this.stalled = simulation.chance(0.15);
         this.slow = simulation.chance(0.25);
         this.stream = member.store().watch(this);
     }
@@ -58,8 +59,8 @@ private final SimulatedMember host;
             stream.cancel(simulation.random().nextInt(requests.size()));
         } else if (dice < 5) {
             stream.requestProgress();
-        } else if (!silent) {
-            makeRoom(slow ? 1 : simulation.random().nextInt(6));
+        } else if (!stalled) {
+            grantCredit(slow ? 1 : simulation.random().nextInt(6));
         }
     }
 
@@ -73,30 +74,31 @@ private final SimulatedMember host;
         }
     }
 
-    void makeRoom(int messages) {
-        room = messages;
-        if (room > 0 && !failed) {
+    void grantCredit(int messages) {
+        credit = messages;
+        if (credit > 0 && !failed) {
             stream.sinkReady();
         }
     }
 
     @Override
     public boolean isReady() {
-        return room > 0;
+        return credit > 0;
     }
 
     @Override
     public void deliver(WatchMessage message) {
-        said.add(message);
+        received.add(message);
         if (message instanceof WatchMessage.Events) {
-            room--;
+            credit--;
         }
         simulation.trace(() -> "watch at " + member + " " + text(message));
     }
 
     @Override
     public void fail(Throwable cause) {
-        failed = true; unexpectedFailure = host.isLosingPower() ? null : cause;
+        failed = true;
+        unexpectedFailure = host.isLosingPower() ? null : cause;
     }
 
     private static String text(WatchMessage message) {

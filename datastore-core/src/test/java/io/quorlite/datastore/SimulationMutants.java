@@ -94,7 +94,7 @@ final class SimulationMutants {
         }
 
         @Override
-        void tellLost(ProposalListener listener, ReplicationException reason) {
+        void reportLost(ProposalListener listener, ReplicationException reason) {
             listener.refused(reason);
         }
     }

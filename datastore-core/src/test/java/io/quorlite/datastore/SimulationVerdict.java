@@ -92,8 +92,11 @@ final class SimulationVerdict {
         calls.forEach(this::judge);
         ends.forEach(this::judgeEnd);
         WatchRules rules = new WatchRules(events, model.compacted, compactions);
-        for (SimulatedWatcher watcher : watchers) { if (watcher.unexpectedFailure != null) { breaches.add("watch at " + watcher.member + " failed: " + watcher.unexpectedFailure); }
-            rules.breachesOfStream(watcher.requests, watcher.said, watcher.failed ? 0 : model.current())
+        for (SimulatedWatcher watcher : watchers) {
+            if (watcher.unexpectedFailure != null) {
+                breaches.add("watch at " + watcher.member + " failed: " + watcher.unexpectedFailure);
+            }
+            rules.violationsOfStream(watcher.requests, watcher.received, watcher.failed ? 0 : model.current())
                     .forEach(breach -> breaches.add("watch at " + watcher.member + ": " + breach));
         }
         members.forEach(this::judge);
@@ -125,7 +128,7 @@ final class SimulationVerdict {
     private void stage(RestoreStep step) {
         if (step instanceof RestoreStep.Begin) {
             staged = Math.max(staged, 0);
-        } else if (step instanceof RestoreStep.Piece piece) {
+        } else if (step instanceof RestoreStep.Chunk piece) {
             staged += piece.offset() == staged ? piece.data().length() : 0;
         } else if (step instanceof RestoreStep.Load load) {
             loading |= staged == Objects.requireNonNull(backup).content().length() && load.revision() > model.current();

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,11 +41,12 @@ class SmallHeapTest {
     Path temp;
 
     private Datastore open() throws IOException {
-        Surroundings real = Surroundings.REAL;
+        MemberEnvironment real = MemberEnvironment.REAL;
         return Datastore.open(
                 DatastoreConfig.inDirectory(temp.resolve("small")),
                 RaftLog::create,
-                new Surroundings(real.nanoClock(), real.random(), real.threads(), real.stores(), real.volumes(), HEAP));
+                new MemberEnvironment(
+                        real.nanoClock(), real.random(), real.threads(), real.stores(), real.volumes(), HEAP));
     }
 
     private static void putLargeValues(Datastore store) throws Exception {
@@ -79,7 +80,7 @@ class SmallHeapTest {
                     () -> store.txn(txn(List.of(ALL)), ReadLevel.LINEARIZABLE),
                     () -> store.delete(new Op.DeleteRange(KeyRange.all(), true)),
                     () -> store.range(sorted, ReadLevel.LINEARIZABLE))) {
-                assertThat(Failures.kindOf(request.get())).isEqualTo(Kind.REQUEST_TOO_LARGE);
+                assertThat(FailureKinds.kindOf(request.get())).isEqualTo(Kind.REQUEST_TOO_LARGE);
             }
 
             assertThat(store.revision()).isEqualTo(revision);
@@ -165,7 +166,7 @@ class SmallHeapTest {
                     .as("the tombstones of the compacted revision stay")
                     .isEqualTo(full);
             long next = get(store.txn(hundredKeys(100), ReadLevel.LINEARIZABLE)).revision();
-            assertThat(Failures.kindOf(store.txn(hundredKeys(101), ReadLevel.LINEARIZABLE)))
+            assertThat(FailureKinds.kindOf(store.txn(hundredKeys(101), ReadLevel.LINEARIZABLE)))
                     .as("only the write that enables the next compaction exceeds the limit")
                     .isEqualTo(Kind.NO_SPACE);
             get(store.delete(new Op.DeleteRange(KeyRange.all(), false)));
@@ -191,7 +192,7 @@ class SmallHeapTest {
         try (Datastore store = open()) {
             store.quotaBytes(1);
 
-            assertThat(Failures.kindOf(store.put(putOf("a")))).isEqualTo(Kind.NO_SPACE);
+            assertThat(FailureKinds.kindOf(store.put(putOf("a")))).isEqualTo(Kind.NO_SPACE);
             assertThat(get(store.txn(compactionClaim(), ReadLevel.LINEARIZABLE)).succeeded())
                     .isTrue();
         }

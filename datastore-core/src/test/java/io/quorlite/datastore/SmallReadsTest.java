@@ -85,7 +85,7 @@ class SmallReadsTest {
     }
 
     private boolean isInMemory(int i) {
-        return state.useAtOnce(store -> store.readInMemory(valueOf(i))) != null;
+        return state.tryUse(store -> store.readInMemory(valueOf(i))) != null;
     }
 
     @Test
@@ -148,7 +148,7 @@ class SmallReadsTest {
         tasks.pop().run();
 
         assertThat(before.join()).contains("value 1");
-        assertThat(Failures.kindOf(refused)).isEqualTo(Kind.COMPACTED);
+        assertThat(FailureKinds.kindOf(refused)).isEqualTo(Kind.COMPACTED);
         assertThat(missing.join()).isEqualTo("null");
         assertThat(withoutKey.join()).contains("value 3");
     }
@@ -159,13 +159,13 @@ class SmallReadsTest {
         for (int i = 0; i < NodeThreads.WAITING_READS_MAX; i++) {
             assertThat(add(idle, 0)).isNotDone();
         }
-        assertThat(Failures.kindOf(add(idle, 0))).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(add(idle, 0))).isEqualTo(Kind.OVERLOADED);
 
         SmallReads closed = reads(task -> {
             throw new RejectedExecutionException();
         });
-        assertThat(Failures.kindOf(add(closed, 0))).isEqualTo(Kind.OVERLOADED);
-        assertThat(Failures.kindOf(add(closed, 1))).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(add(closed, 0))).isEqualTo(Kind.OVERLOADED);
+        assertThat(FailureKinds.kindOf(add(closed, 1))).isEqualTo(Kind.OVERLOADED);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.SqlClient.repeat;
-import static io.quorlite.datastore.SqlClient.values;
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.datastore.TestSqlClient.repeat;
+import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -68,7 +68,7 @@ class SqlBackupTest {
     void newClusterAndJoiningMemberHaveRestoredSqlDatabases() throws Exception {
         Datastore old = cluster.member("n1");
         Backup backup;
-        try (SqlClient client = new SqlClient(() -> old)) {
+        try (TestSqlClient client = new TestSqlClient(() -> old)) {
             client.awaitMore(20);
             backup = old.backup(file);
             client.awaitMore(5);

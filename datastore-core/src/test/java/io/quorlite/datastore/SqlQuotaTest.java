@@ -2,7 +2,7 @@ package io.quorlite.datastore;
 
 import static io.quorlite.datastore.DatabasesTest.run;
 import static io.quorlite.datastore.DatabasesTest.value;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

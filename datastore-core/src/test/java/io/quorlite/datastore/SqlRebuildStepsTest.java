@@ -2,7 +2,7 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.command.SqlRound;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.SqlStatement;
 import io.quorlite.command.SqlTransaction;
 import io.quorlite.members.MapRecords;
@@ -13,7 +13,7 @@ import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.sql.ResultDifference;
 import io.quorlite.sql.SqlDatabase;
-import io.quorlite.sql.SqlDatabase.Surroundings;
+import io.quorlite.sql.SqlDatabase.Environment;
 import io.quorlite.sql.SqlDatabases;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class SqlRebuildStepsTest {
     /** A commit group with a leader's result hash that no replica can reproduce. */
-    private static final SqlRound ROUND = new SqlRound(
+    private static final CommitGroup ROUND = new CommitGroup(
             1,
             1,
             0,
@@ -141,9 +141,9 @@ class SqlRebuildStepsTest {
                 (config, identity, directory) -> new ScriptedReplication());
         databases = new SqlDatabases(
                 temp.resolve("sql"),
-                new Surroundings(
+                new Environment(
                         (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, Runnable::run, failure -> {}));
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
     }
 
     @AfterEach
@@ -164,7 +164,7 @@ class SqlRebuildStepsTest {
                         node.log().applied(),
                         group,
                         databases,
-                        new DifferingResults(group, records, databases),
+                        new DivergenceVotes(group, records, databases),
                         Runnable::run)
                 .tick();
     }
@@ -175,7 +175,7 @@ class SqlRebuildStepsTest {
      */
     @Test
     void transfersLeadershipRoundRobin() {
-        database().outvoted(1);
+        database().markDiverged(1);
         for (long leader = 1; leader <= 3; leader++) {
             group.self = leader;
             group.leader = leader;
@@ -186,7 +186,7 @@ class SqlRebuildStepsTest {
 
     @Test
     void leadershipTransferSkipsUnreachableVoter() {
-        database().outvoted(1);
+        database().markDiverged(1);
         group.silent = 2;
         tick();
         assertThat(group.asked).containsExactly(2L, 3L);

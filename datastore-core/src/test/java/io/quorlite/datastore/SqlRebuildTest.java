@@ -1,10 +1,10 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.SqlClient.repeat;
-import static io.quorlite.datastore.SqlClient.values;
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.datastore.TestSqlClient.repeat;
+import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
@@ -35,12 +35,12 @@ class SqlRebuildTest {
     @TempDir
     Path temp;
 
-    private TestCluster cluster;
+    private LoopbackCluster cluster;
     private final Callable<Datastore> leader = () -> cluster.member(cluster.leader());
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(temp, settings -> {}).startAll();
+        cluster = new LoopbackCluster(temp, settings -> {}).startAll();
         await("the cluster's version", () -> leader.call().version().isAtLeast(0, 2));
         get(leader.call().databases().create("app"));
         repeat(leader, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY)");
@@ -56,7 +56,7 @@ class SqlRebuildTest {
     void divergedFollowerInstallsSnapshotWhileWritesContinue() throws Exception {
         int victim = cluster.follower();
         loseRow(victim, 2);
-        try (SqlClient client = new SqlClient(leader)) {
+        try (TestSqlClient client = new TestSqlClient(leader)) {
             client.awaitMore(10);
 
             repeat(leader, "app", "DELETE FROM numbers WHERE n = 2");

@@ -1,10 +1,10 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.SqlClient.repeat;
-import static io.quorlite.datastore.SqlClient.values;
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.datastore.TestSqlClient.repeat;
+import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,9 +14,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.directory.StoppedDirectory;
-import io.quorlite.history.Adoption;
+import io.quorlite.history.ClusterReassignment;
 import io.quorlite.sql.SqlFile;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -97,9 +97,9 @@ class SqlRecoveryTest {
             assertThat(values(survivor, "new", "SELECT a FROM t ORDER BY a")).containsExactly(5L, 6L);
             cluster.stop("n1");
             for (long id = 1; id <= 2; id++) {
-                assertThat(Adoption.rounds(directory.resolve("db/quorlite.db")))
+                assertThat(ClusterReassignment.commitGroupCounts(directory.resolve("db/quorlite.db")))
                         .as("what says after a loss of power whether rounds are missing")
-                        .containsEntry(id, SqlFile.verify(directory.resolve("db/sql/" + id + ".db"), Pace.full()));
+                        .containsEntry(id, SqlFile.verify(directory.resolve("db/sql/" + id + ".db"), Throttle.none()));
             }
         }
     }
@@ -129,7 +129,7 @@ class SqlRecoveryTest {
             cluster.stop("n1");
             Path kept = Files.createDirectory(temp.resolve("kept"));
             try (StoppedDirectory stopped = StoppedDirectory.open(cluster.directory("n1"))) {
-                stopped.keepDatabase(kept);
+                stopped.saveRollbackCopy(kept);
             }
             Datastore newer = cluster.start("n1");
             await("a leader", () -> newer.status().replication().isLeader());
@@ -139,7 +139,7 @@ class SqlRecoveryTest {
             cluster.stop("n1");
 
             try (StoppedDirectory stopped = StoppedDirectory.open(cluster.directory("n1"))) {
-                assertThat(stopped.putBackDatabase(kept)).isTrue();
+                assertThat(stopped.restoreRollbackCopy(kept)).isTrue();
             }
 
             Datastore back = cluster.start("n1");
@@ -167,7 +167,7 @@ class SqlRecoveryTest {
 
             put(store, "key", "value");
             await("word of it", () -> store.databases().status().get(0).needsCopy());
-            assertThat(saidInManyLooks(store)).isLessThanOrEqualTo(1);
+            assertThat(countNoVoterWarnings(store)).isLessThanOrEqualTo(1);
             get(store.databases().create("other"));
             repeat(() -> store, "other", "CREATE TABLE t AS SELECT 5 AS a");
             assertThatThrownBy(() -> store.backup(temp.resolve("backup.db")))
@@ -194,7 +194,7 @@ class SqlRecoveryTest {
     }
 
     /** Runs 20 repair ticks and returns how often the member logged that no other voter can send a snapshot. */
-    private static long saidInManyLooks(Datastore store) throws Exception {
+    private static long countNoVoterWarnings(Datastore store) throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(SqlRebuild.class);
         ListAppender<ILoggingEvent> said = new ListAppender<>();
         said.start();

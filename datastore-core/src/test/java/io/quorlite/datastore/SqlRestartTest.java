@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Directories.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,7 +102,7 @@ class SqlRestartTest {
     void refusedStartDeletesNoSqlDatabase() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
-            TestCluster.put(store, "key", "value");
+            LoopbackCluster.put(store, "key", "value");
             get(store.compactLog());
         }
         Path keys = later.resolve(KEYS.get(0));
@@ -121,13 +121,13 @@ class SqlRestartTest {
     void lostDatabaseIsNotMistakenForEmptyOne() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
-            TestCluster.put(store, "key", "value");
+            LoopbackCluster.put(store, "key", "value");
             get(store.compactLog());
         }
         delete(later.resolve(SQL));
         for (int start = 0; start < 2; start++) {
             try (Datastore store = open(later)) {
-                TestCluster.put(store, "key", "value");
+                LoopbackCluster.put(store, "key", "value");
                 assertThatThrownBy(() -> DatabasesTest.run(store, "app", "SELECT * FROM t"))
                         .isInstanceOfSatisfying(
                                 SessionException.class,
@@ -144,17 +144,17 @@ class SqlRestartTest {
     void singleNodeExportsIncompleteDatabaseAsStale() throws Exception {
         try (Datastore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
-            TestCluster.put(store, "key", "value");
+            LoopbackCluster.put(store, "key", "value");
             get(store.compactLog());
         }
         replace(SQL);
         Path file = temp.resolve("left.db");
         try (Datastore store = open(later)) {
-            TestCluster.put(store, "key", "value");
+            LoopbackCluster.put(store, "key", "value");
             await(
                     "what is missing",
                     () -> Objects.requireNonNull(store.databases().database("app"))
-                            .needsCopy());
+                            .needsSnapshot());
             assertThatThrownBy(() -> store.databases().export("app", file))
                     .hasMessageContaining("replica of the SQL database is incomplete");
             store.databases().export("app", file, Export.STALE);
@@ -181,7 +181,7 @@ class SqlRestartTest {
         long rows = 0;
         for (int start = 0; start < 3; start++) {
             try (Datastore store = open(later)) {
-                TestCluster.put(store, "key", "value");
+                LoopbackCluster.put(store, "key", "value");
                 long found = (Long) Objects.requireNonNull(DatabasesTest.value(store, "app", "SELECT count(*) FROM t"));
                 assertThat(found).isBetween(rows == 0 ? 15L : rows, rows == 0 ? 19L : rows);
                 DatabasesTest.run(store, "app", "INSERT INTO t(b) VALUES ('more')");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.history.Adoption;
+import io.quorlite.history.ClusterReassignment;
 import io.quorlite.history.SqliteStore;
 import io.quorlite.history.Store;
 import io.quorlite.history.StorePosition;
@@ -38,7 +38,7 @@ class StoreStateTest {
             files.damaged = false;
             state.takeOutOfService(Rebuild.outOfService());
 
-            state.replaceDamaged(copy, 0);
+            state.replaceCorrupt(copy, 0);
             state.returnToService();
 
             StorePosition served = state.use(Store::position);
@@ -56,11 +56,12 @@ class StoreStateTest {
             state.copyTo(copy);
             state.takeOutOfService(Rebuild.outOfService());
             files.verifying = () -> {
-                refusals.add(Failures.kindOf(CompletableFuture.runAsync(() -> state.use(Store::position))));
-                refusals.add(Failures.kindOf(CompletableFuture.runAsync(() -> state.write((store, machine) -> {}))));
+                refusals.add(FailureKinds.kindOf(CompletableFuture.runAsync(() -> state.use(Store::position))));
+                refusals.add(
+                        FailureKinds.kindOf(CompletableFuture.runAsync(() -> state.write((store, machine) -> {}))));
             };
 
-            state.replaceDamaged(copy, 0);
+            state.replaceCorrupt(copy, 0);
         }
         assertThat(refusals).containsExactly(Kind.CORRUPT, Kind.CORRUPT);
     }
@@ -71,13 +72,14 @@ class StoreStateTest {
             state.outvoted().set();
         }
         try (StoreState state = replaceable(1)) {
-            assertThat(state.isDamaged()).isTrue();
+            assertThat(state.isCorrupt()).isTrue();
         }
 
-        var unused = Adoption.adopt(temp.resolve("quorlite.db"), 2); // as recover does after a quorum loss
+        var unused =
+                ClusterReassignment.reassign(temp.resolve("quorlite.db"), 2); // as recover does after a quorum loss
 
         try (StoreState state = replaceable(2)) {
-            assertThat(state.isDamaged()).isFalse();
+            assertThat(state.isCorrupt()).isFalse();
         }
     }
 
@@ -92,7 +94,7 @@ class StoreStateTest {
         files.hidden = true;
 
         try (StoreState state = replaceable(files, 1)) {
-            assertThat(state.isDamaged()).isTrue();
+            assertThat(state.isCorrupt()).isTrue();
             assertThat(state.position().appliedIndex()).isEqualTo(7);
         }
     }
@@ -122,7 +124,7 @@ class StoreStateTest {
                     .isEqualTo(8);
 
             apply(state, 9);
-            new RegularSaves(state, Runnable::run, failures::add).tick();
+            new PeriodicFlush(state, Runnable::run, failures::add).tick();
             assertThat(state.isUnsaved()).isFalse();
 
             apply(state, 10);

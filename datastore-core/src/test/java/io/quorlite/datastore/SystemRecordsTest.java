@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.await;
-import static io.quorlite.datastore.TestCluster.get;
-import static io.quorlite.datastore.TestCluster.put;
+import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.datastore.LoopbackCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.Bytes;
@@ -144,7 +144,7 @@ class SystemRecordsTest {
                 large.add(new SystemTxn.Change("a" + i, Bytes.wrap(new byte[SystemTxn.VALUE_BYTES_MAX])));
             }
 
-            assertThat(Failures.kindOf(store.system().commit(new SystemTxn(List.of(), large))))
+            assertThat(FailureKinds.kindOf(store.system().commit(new SystemTxn(List.of(), large))))
                     .isEqualTo(DatastoreException.Kind.REQUEST_TOO_LARGE);
         }
     }
@@ -152,8 +152,9 @@ class SystemRecordsTest {
     @Test
     @Full
     void snapshotInstallUpdatesRecordsAndNotifiesListeners() throws Exception {
-        try (TestCluster cluster =
-                new TestCluster(temp, settings -> settings.snapshotEntries(50).logTailEntries(10)).startAll()) {
+        try (LoopbackCluster cluster = new LoopbackCluster(
+                        temp, settings -> settings.snapshotEntries(50).logTailEntries(10))
+                .startAll()) {
             int lagging = cluster.follower();
             get(cluster.member(lagging).system().commit(SystemTxn.put("before", ONE)));
             cluster.stop(lagging);

@@ -2,18 +2,18 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.integrity.Verdict;
+import io.quorlite.integrity.HashVerdict;
 import org.junit.jupiter.api.Test;
 
 /** Tests from which leader a corrupt member accepts a snapshot. */
 class TrustedLeaderTest {
     @Test
     void trustsLeaderConfirmedByMajorityOrOnlyOtherVoter() {
-        assertThat(Rebuild.isTrusted(Verdict.SOUND, 3)).isTrue();
-        assertThat(Rebuild.isTrusted(Verdict.UNKNOWN, 3)).isFalse();
-        assertThat(Rebuild.isTrusted(Verdict.UNKNOWN, 2)).isTrue();
+        assertThat(Rebuild.isTrusted(HashVerdict.SOUND, 3)).isTrue();
+        assertThat(Rebuild.isTrusted(HashVerdict.UNKNOWN, 3)).isFalse();
+        assertThat(Rebuild.isTrusted(HashVerdict.UNKNOWN, 2)).isTrue();
         for (long voters = 2; voters <= 5; voters++) {
-            assertThat(Rebuild.isTrusted(Verdict.DIFFERENT, voters)).isFalse();
+            assertThat(Rebuild.isTrusted(HashVerdict.DIFFERENT, voters)).isFalse();
         }
     }
 }

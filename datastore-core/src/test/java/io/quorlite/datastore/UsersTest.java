@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.TestCluster.get;
+import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -189,7 +189,7 @@ class UsersTest {
     }
 
     /** A watch sink that records denials as {@code id: kind} and events as their keys. */
-    private static final class Heard implements io.quorlite.watch.WatchSink {
+    private static final class RecordingWatchSink implements io.quorlite.watch.WatchSink {
         final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
         @Override
@@ -222,7 +222,7 @@ class UsersTest {
 
     @Test
     void revokingPermissionCancelsWatchBeforeLaterEvents() throws Exception {
-        Heard heard = new Heard();
+        RecordingWatchSink heard = new RecordingWatchSink();
         try (WatchStream watch = alice.watch(heard)) {
             watch.create(WatchRequest.of(KeyRange.all(), 0));
             watch.create(WatchRequest.of(MY_KEYS, 0));
@@ -246,7 +246,7 @@ class UsersTest {
     @Test
     void enablingAuthenticationClosesAnonymousWatch() throws Exception {
         change(AuthChange.disable());
-        Heard heard = new Heard();
+        RecordingWatchSink heard = new RecordingWatchSink();
         try (WatchStream watch = store.client(Caller.NOBODY).watch(heard)) {
             watch.create(WatchRequest.of(KeyRange.all(), 0));
             get(store.client(Caller.NOBODY).put(Op.Put.of(MINE, Bytes.utf8("1"))));

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeoutException;
 /** Background clients that continuously write new keys, round-robin across the running members. */
 @SafetyVerdict
 final class Writers {
-    private final TestCluster cluster;
+    private final LoopbackCluster cluster;
     private final List<Thread> threads = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>(); // acknowledged and refused are guarded by this
-    private final List<String> refused = new ArrayList<>();
+    private final List<String> failed = new ArrayList<>();
     private volatile boolean stopped;
 
-    Writers(TestCluster cluster, int count) {
+    Writers(LoopbackCluster cluster, int count) {
         this.cluster = cluster;
         for (int i = 0; i < count; i++) {
             int number = i;
@@ -31,7 +31,7 @@ final class Writers {
     /** Waits until {@code count} more writes are acknowledged. */
     void awaitAcknowledged(int count) throws Exception {
         int before = acknowledged().size();
-        TestCluster.await(count + " more writes", () -> acknowledged().size() >= before + count);
+        LoopbackCluster.await(count + " more writes", () -> acknowledged().size() >= before + count);
     }
 
     /** Stops the clients and returns the keys whose writes were acknowledged. */
@@ -44,8 +44,8 @@ final class Writers {
     }
 
     /** Returns the keys whose writes definitely failed, and so must never appear. */
-    synchronized List<String> refused() {
-        return List.copyOf(refused);
+    synchronized List<String> failed() {
+        return List.copyOf(failed);
     }
 
     private synchronized List<String> acknowledged() {
@@ -65,8 +65,8 @@ final class Writers {
             store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
             add(acknowledged, key);
         } catch (ExecutionException e) {
-            if (!((DatastoreException) Refusals.unwrap(e)).kind().isOutcomeUnknown()) {
-                add(refused, key);
+            if (!((DatastoreException) ExceptionMapper.unwrap(e)).kind().isOutcomeUnknown()) {
+                add(failed, key);
             }
         } catch (InterruptedException | TimeoutException e) {
             throw new AssertionError("no answer to the write of " + key, e);

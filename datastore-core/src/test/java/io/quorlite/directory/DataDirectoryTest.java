@@ -130,7 +130,7 @@ class DataDirectoryTest {
     void writesFormat2OnceClusterVersionExceedsFirstRelease() throws Exception {
         for (boolean beyondFirst : List.of(false, true, true)) {
             try (DataDirectory opened = DataDirectory.open(temp, ALONE)) {
-                opened.versionGiven(beyondFirst);
+                opened.clusterVersionSet(beyondFirst);
                 assertThat(opened.isFounding()).isFalse();
             }
             assertThat(temp.resolve("VERSION")).hasContent(beyondFirst ? "quorlite 2" : "quorlite 1");

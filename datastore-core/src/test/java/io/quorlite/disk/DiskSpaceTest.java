@@ -38,12 +38,12 @@ class DiskSpaceTest {
         volume.free = (64 + 32 + 30) * MIB; // the reserve has not been created yet
         disk.tick();
 
-        disk.taken(9 * MIB);
-        assertThat(disk.refusal(MIB / 4)).isNull();
-        assertThat(disk.refusal(2 * MIB)).isNotNull();
+        disk.writeStarted(9 * MIB);
+        assertThat(disk.rejectionReason(MIB / 4)).isNull();
+        assertThat(disk.rejectionReason(2 * MIB)).isNotNull();
         disk.answered(9 * MIB);
 
-        assertThat(disk.refusal(2 * MIB)).isNull();
+        assertThat(disk.rejectionReason(2 * MIB)).isNull();
     }
 
     @Test
@@ -53,7 +53,7 @@ class DiskSpaceTest {
         disk.tick();
         assertThat(disk.status().room()).isEqualTo(Room.SCARCE);
 
-        assertThat(disk.refusal(2 * MIB)).isNotNull();
+        assertThat(disk.rejectionReason(2 * MIB)).isNotNull();
         disk.tick();
         assertThat(disk.status().room()).isEqualTo(Room.FULL);
         disk.tick();
@@ -61,7 +61,7 @@ class DiskSpaceTest {
 
         volume.free = (80 + 32 + 6) * MIB;
         disk.tick();
-        assertThat(disk.refusal(2 * MIB)).isNull();
+        assertThat(disk.rejectionReason(2 * MIB)).isNull();
     }
 
     @Test
@@ -70,10 +70,10 @@ class DiskSpaceTest {
         volume.free = (150 + 32) * MIB;
         disk.tick();
 
-        assertThat(disk.refusal(40 * MIB)).isNotNull();
+        assertThat(disk.rejectionReason(40 * MIB)).isNotNull();
         disk.tick();
 
-        assertThat(disk.refusal(MIB)).isNull();
+        assertThat(disk.rejectionReason(MIB)).isNull();
         assertThat(disk.status().room()).isEqualTo(Room.SCARCE);
     }
 
@@ -103,17 +103,17 @@ class DiskSpaceTest {
         assertThat(reserve.bytes()).isEqualTo(limits.reserveBytes());
         assertThat(thrift).isEmpty();
 
-        volume.free = limits.spendBytes() - 1;
+        volume.free = limits.releaseReserveBytes() - 1;
         disk.tick();
         assertThat(thrift).containsExactly(true);
         assertThat(reserve.bytes()).isEqualTo(limits.startBytes());
         disk.tick();
-        assertThat(disk.refusal(0)).as("a deletion").isNull();
+        assertThat(disk.rejectionReason(0)).as("a deletion").isNull();
 
         volume.free = 0;
         disk.tick();
         assertThat(disk.status().room()).isEqualTo(Room.NONE);
-        assertThat(disk.refusal(0)).as("a deletion").isNotNull();
+        assertThat(disk.rejectionReason(0)).as("a deletion").isNotNull();
         assertThat(reserve.bytes()).isEqualTo(limits.startBytes());
 
         volume.free = 50L << 30;
@@ -132,7 +132,7 @@ class DiskSpaceTest {
         }
         assertThat(temp.resolve("reserve")).isNotEmptyFile();
 
-        disk.surrender();
+        disk.releaseReserve();
         disk.tick();
 
         assertThat(temp.resolve("reserve")).isEmptyFile();

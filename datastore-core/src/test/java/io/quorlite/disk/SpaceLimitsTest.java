@@ -20,36 +20,37 @@ class SpaceLimitsTest {
 
     @Test
     void missingReserveDoesNotCountAsFreeSpace() {
-        assertThat(large.room(Room.ENOUGH, 64 * MIB, 32 * MIB)).isEqualTo(Room.SCARCE);
-        assertThat(large.room(Room.ENOUGH, 64 * MIB, 0)).isEqualTo(Room.FULL);
-        assertThat(large.room(Room.ENOUGH, 96 * MIB, 0)).isEqualTo(Room.SCARCE);
+        assertThat(large.level(Room.ENOUGH, 64 * MIB, 32 * MIB)).isEqualTo(Room.SCARCE);
+        assertThat(large.level(Room.ENOUGH, 64 * MIB, 0)).isEqualTo(Room.FULL);
+        assertThat(large.level(Room.ENOUGH, 96 * MIB, 0)).isEqualTo(Room.SCARCE);
     }
 
     @Test
     void releasingReserveDoesNotAllowGrowth() {
-        long free = large.spendBytes() - 1;
+        long free = large.releaseReserveBytes() - 1;
 
-        assertThat(large.room(Room.FULL, free, large.reserveBytes())).isEqualTo(Room.FULL);
-        assertThat(large.room(Room.FULL, free + large.reserveBytes() - large.startBytes(), large.startBytes()))
+        assertThat(large.level(Room.FULL, free, large.reserveBytes())).isEqualTo(Room.FULL);
+        assertThat(large.level(Room.FULL, free + large.reserveBytes() - large.startBytes(), large.startBytes()))
                 .isEqualTo(Room.FULL);
     }
 
     @Test
     void allWritesStopOnlyAfterReserveIsReleased() {
-        assertThat(large.room(Room.FULL, 0, large.reserveBytes())).isEqualTo(Room.FULL);
-        assertThat(large.room(Room.FULL, large.noneBytes() - 1, large.startBytes()))
+        assertThat(large.level(Room.FULL, 0, large.reserveBytes())).isEqualTo(Room.FULL);
+        assertThat(large.level(Room.FULL, large.noneBytes() - 1, large.startBytes()))
                 .isEqualTo(Room.NONE);
-        assertThat(large.room(Room.FULL, large.noneBytes(), large.startBytes())).isEqualTo(Room.FULL);
+        assertThat(large.level(Room.FULL, large.noneBytes(), large.startBytes()))
+                .isEqualTo(Room.FULL);
     }
 
     @Test
     void freeSpaceLevelsHaveHysteresis() {
         long whole = large.reserveBytes();
 
-        assertThat(large.room(Room.FULL, 79 * MIB, whole)).isEqualTo(Room.FULL);
-        assertThat(large.room(Room.SCARCE, 79 * MIB, whole)).isEqualTo(Room.SCARCE);
-        assertThat(large.room(Room.FULL, 80 * MIB, whole)).isEqualTo(Room.SCARCE);
-        assertThat(large.room(Room.SCARCE, 2559 * MIB, whole)).isEqualTo(Room.SCARCE);
-        assertThat(large.room(Room.FULL, 2560 * MIB, whole)).isEqualTo(Room.ENOUGH);
+        assertThat(large.level(Room.FULL, 79 * MIB, whole)).isEqualTo(Room.FULL);
+        assertThat(large.level(Room.SCARCE, 79 * MIB, whole)).isEqualTo(Room.SCARCE);
+        assertThat(large.level(Room.FULL, 80 * MIB, whole)).isEqualTo(Room.SCARCE);
+        assertThat(large.level(Room.SCARCE, 2559 * MIB, whole)).isEqualTo(Room.SCARCE);
+        assertThat(large.level(Room.FULL, 2560 * MIB, whole)).isEqualTo(Room.ENOUGH);
     }
 }

@@ -27,7 +27,7 @@ class VolumeTest {
         Volume volume = Volume.local(WITHOUT_SIZE);
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(root), Runnable::run, full -> {});
 
-        assertThat(disk.refusal(1 << 20)).isNull();
+        assertThat(disk.rejectionReason(1 << 20)).isNull();
         assertThat(disk.status().room()).isEqualTo(Room.ENOUGH);
     }
 

@@ -57,7 +57,7 @@ class ConcurrentReadTest {
                 write(fixture, revision);
                 if (revision % 3 == 0) { // both calls also save pending batches
                     fixture.store.compactSlice(15);
-                    fixture.store.packSlice(true);
+                    fixture.store.defragmentSlice(true);
                 }
             }
             done.set(true);

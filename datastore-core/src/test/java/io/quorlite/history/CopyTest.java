@@ -50,7 +50,7 @@ class CopyTest {
             StorePosition position = copied.position();
             assertThat(position.appliedIndex()).isBetween(300L, (long) written);
             assertThat(copied.bytes()).isEqualTo(Files.size(directory.resolve("copy.db")));
-            assertThat(CopyCheck.verify(directory.resolve("copy.db"))).isEqualTo(copied);
+            assertThat(CopyVerifier.verify(directory.resolve("copy.db"))).isEqualTo(copied);
             assertThat(names()).contains("copy.db").doesNotContain("copy.db-wal", "copy.db-journal");
             try (SqliteStore copy = SqliteStore.open(directory.resolve("copy.db"), 1, e -> {})) {
                 assertThat(copy.<String>read(keys -> StoreFixture.dump(keys, KeySpace.LATEST)))

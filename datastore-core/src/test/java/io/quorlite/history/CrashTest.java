@@ -19,14 +19,14 @@ class CrashTest {
     @TempDir
     Path directory;
 
-    private int life;
+    private int crashCount;
 
     /**
      * Opens the files that a crash left, compares the store with the model, and returns its applied index. Entry i
      * wrote revision i + 1.
      */
     private long openAfterCrash(byte[] file, byte[] wal, NaiveHistory model) throws Exception {
-        Path path = directory.resolve("life-" + life++ + ".db");
+        Path path = directory.resolve("life-" + crashCount++ + ".db");
         Files.write(path, file);
         Files.write(DatabaseFiles.sibling(path, "-wal"), wal);
         try (SqliteStore store = SqliteStore.open(path, 1, e -> {})) {
@@ -75,7 +75,7 @@ class CrashTest {
     void persistedDataSurvivesIfReaderBlockedCheckpoint() throws Exception {
         NaiveHistory model = new NaiveHistory();
         Random random = new Random(SEED);
-        try (StoreFixture fixture = StoreFixture.withoutHotRows(directory.resolve("store.db"))) {
+        try (StoreFixture fixture = StoreFixture.withoutRowCache(directory.resolve("store.db"))) {
             Path wal = DatabaseFiles.sibling(fixture.file, "-wal");
             write(fixture, model, random, 10);
             fixture.store.read(keys -> {

@@ -29,7 +29,7 @@ class HistoryReaderTest {
             position = fixture.store.position();
         }
 
-        try (SqliteDatabase<RowReader> database = SqliteDatabase.open(file, Schema.TABLES, 1)) {
+        try (SqliteDatabase<HistoryRowReader> database = SqliteDatabase.open(file, Schema.TABLES, 1)) {
             assertThatThrownBy(() -> read(database, position, 2))
                     .isInstanceOfSatisfying(
                             MvccException.class,
@@ -38,7 +38,7 @@ class HistoryReaderTest {
         }
     }
 
-    private static HistoryBatch read(SqliteDatabase<RowReader> database, StorePosition position, long from) {
+    private static HistoryBatch read(SqliteDatabase<HistoryRowReader> database, StorePosition position, long from) {
         return database.readers()
                 .read(rows -> new HistoryReader(
                                 new IndexBuilder().build(),

@@ -194,7 +194,7 @@ class SqliteStoreTest {
                 insert.executeUpdate();
                 sum += checksum.ofRow(packed, kv);
             }
-            MetaTable.write(writeMeta, checksum, new Meta(1, 1, 1, 0, 3, 2, 2, 2, sum));
+            MetaTable.write(writeMeta, checksum, new PositionRow(1, 1, 1, 0, 3, 2, 2, 2, sum));
         }
         fixture.store = SqliteStore.open(fixture.file, 2, fixture.fatal::add);
         store = fixture.store;
@@ -210,7 +210,7 @@ class SqliteStoreTest {
         store.save();
         store.copyTo(copy);
         try (var connection = DatabaseCopies.open(copy)) {
-            return SqliteDatabase.number(connection, "SELECT count(*) FROM history");
+            return SqliteDatabase.queryLong(connection, "SELECT count(*) FROM history");
         } finally {
             Files.delete(copy);
         }
@@ -433,7 +433,7 @@ class SqliteStoreTest {
         store.save();
         store.copyTo(copy);
 
-        CopyCheck.verify(copy);
+        CopyVerifier.verify(copy);
         try (SqliteStore copied = SqliteStore.open(copy, 1, fixture.fatal::add)) {
             assertThat(copied.takeRecords()).isEqualTo(saved);
         }
@@ -460,7 +460,7 @@ class SqliteStoreTest {
         }
         Path copy = directory.resolve("copy.db");
         Files.copy(fixture.file, copy);
-        CopyCheck.verify(copy);
+        CopyVerifier.verify(copy);
         fixture.store = store = SqliteStore.open(fixture.file, 1, fixture.fatal::add);
 
         assertThat(fixture.dump(KeySpace.LATEST)).isEqualTo("a=1@2");

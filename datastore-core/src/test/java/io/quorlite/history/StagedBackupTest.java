@@ -11,7 +11,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.statemachine.KvStateMachine;
 import io.quorlite.statemachine.Outcome;
 import io.quorlite.statemachine.Staging;
@@ -54,7 +54,7 @@ class StagedBackupTest {
         Path copy = directory.resolve("copy");
         other.store.copyTo(copy);
         Path file = directory.resolve("backup");
-        StoreFile.detach(copy, file, Map.of("format", "any"), new TreeMap<>(), Pace.full());
+        StoreFile.toBackup(copy, file, Map.of("format", "any"), new TreeMap<>(), Throttle.none());
         backup = Files.readAllBytes(file);
     }
 
@@ -134,15 +134,15 @@ class StagedBackupTest {
 
         for (String name : List.of("half made", "decided")) {
             Path file = directory.resolve(name);
-            Files.createLink(FormerDatabases.nameOf(file, REVISION), file);
+            Files.createLink(ReplacedDatabases.nameOf(file, REVISION), file);
 
             Member next = open(name);
 
             assertThat(next.store.hash(0)).as(name).isEqualTo(whole.store.hash(0));
             assertThat(next.store.position()).as(name).isEqualTo(whole.store.position());
-            List<Path> former = FormerDatabases.of(file);
+            List<Path> former = ReplacedDatabases.of(file);
             assertThat(former).hasSize(1);
-            assertThat(StoreFile.hash(former.get(0), Pace.full())).as(name).isEqualTo(old);
+            assertThat(StoreFile.hash(former.get(0), Throttle.none())).as(name).isEqualTo(old);
         }
     }
 
@@ -161,7 +161,7 @@ class StagedBackupTest {
                 .hasMessageContaining("lacks the latest transactions");
 
         assertThat(file).hasBinaryContent(before);
-        assertThat(FormerDatabases.of(file)).isEmpty();
+        assertThat(ReplacedDatabases.of(file)).isEmpty();
     }
 
     @Test
@@ -181,15 +181,16 @@ class StagedBackupTest {
         Path file = directory.resolve("member");
         open("member");
 
-        List<Path> former = FormerDatabases.of(file);
+        List<Path> former = ReplacedDatabases.of(file);
         assertThat(former).hasSize(1);
-        assertThat(FormerDatabases.revisionAfter(former.get(0))).isEqualTo(REVISION);
-        assertThat(StoreFile.hash(former.get(0), Pace.full())).isEqualTo(hash);
+        assertThat(ReplacedDatabases.revisionAfter(former.get(0))).isEqualTo(REVISION);
+        assertThat(StoreFile.hash(former.get(0), Throttle.none())).isEqualTo(hash);
         assertThat(StoreFile.keys(former.get(0))).isEqualTo(1);
         Path made = directory.resolve("made");
-        StoreFile.detach(former.get(0), made, Map.of("format", "any"), new TreeMap<>(), Pace.full());
+        StoreFile.toBackup(former.get(0), made, Map.of("format", "any"), new TreeMap<>(), Throttle.none());
         assertThat(StoreFile.schema(made)).isEqualTo(2);
-        assertThat(StoreFile.verify(made, Pace.full()).position().revision()).isEqualTo(hash.revision());
+        assertThat(StoreFile.verify(made, Throttle.none()).position().revision())
+                .isEqualTo(hash.revision());
     }
 
     @Test
@@ -203,9 +204,9 @@ class StagedBackupTest {
                 new RestoreStep.Begin(ID, backup.length), // a retry after a lost response
                 piece(0, 10),
                 piece(11, 20),
-                new RestoreStep.Piece(ID, 10, Bytes.EMPTY),
-                new RestoreStep.Piece(ID, 10, Bytes.wrap(new byte[backup.length])),
-                new RestoreStep.Piece(ID + 1, 10, Bytes.utf8("x")),
+                new RestoreStep.Chunk(ID, 10, Bytes.EMPTY),
+                new RestoreStep.Chunk(ID, 10, Bytes.wrap(new byte[backup.length])),
+                new RestoreStep.Chunk(ID + 1, 10, Bytes.utf8("x")),
                 new RestoreStep.Drop(ID + 1),
                 load(hash(member), REVISION))) {
             assertThat(member.apply(step)).as("%s", step).isEqualTo(new Outcome.Staged(false));
@@ -223,7 +224,7 @@ class StagedBackupTest {
     }
 
     private RestoreStep piece(int from, int to) {
-        return new RestoreStep.Piece(ID, from, Bytes.wrap(Arrays.copyOfRange(backup, from, to)));
+        return new RestoreStep.Chunk(ID, from, Bytes.wrap(Arrays.copyOfRange(backup, from, to)));
     }
 
     private static RestoreStep load(long hash, long revision) {

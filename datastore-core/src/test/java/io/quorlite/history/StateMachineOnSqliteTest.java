@@ -62,7 +62,7 @@ class StateMachineOnSqliteTest {
                         Arbitraries.integers().between(0, 12).map(one -> one == 0))
                 .as(Step::new);
         return Combinators.combine(
-                        CommandArbitraries.beginnings(),
+                        CommandArbitraries.initialCommands(),
                         step.list().ofMinSize(1).ofMaxSize(15))
                 .as((beginning, rest) -> {
                     List<Step> all = new ArrayList<>(List.of(new Step(beginning, List.of(), 0, false)));

@@ -20,26 +20,26 @@ final class StoreFixture implements AutoCloseable {
     final List<Throwable> fatal = Collections.synchronizedList(new ArrayList<>());
     SqliteStore store;
 
-    private final long hotBytes;
+    private final long rowCacheBytes;
 
     StoreFixture(Path file) {
         this(file, 4L << 20);
     }
 
-    private StoreFixture(Path file, long hotBytes) {
+    private StoreFixture(Path file, long rowCacheBytes) {
         this.file = file;
-        this.hotBytes = hotBytes;
+        this.rowCacheBytes = rowCacheBytes;
         this.store = open();
     }
 
     /** Creates a fixture without a row cache, so that every row is read from the database. */
-    static StoreFixture withoutHotRows(Path file) {
+    static StoreFixture withoutRowCache(Path file) {
         return new StoreFixture(file, 0);
     }
 
     private SqliteStore open() {
         try {
-            return SqliteStore.open(file, 2, hotBytes, fatal::add);
+            return SqliteStore.open(file, 2, rowCacheBytes, fatal::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

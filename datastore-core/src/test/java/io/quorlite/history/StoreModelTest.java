@@ -79,7 +79,7 @@ class StoreModelTest {
     void matchesModelAndHashesEquallyRegardlessOfSweepTiming(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("store-model");
         try (StoreFixture sliced = new StoreFixture(directory.resolve("sliced.db"));
-                StoreFixture lazy = StoreFixture.withoutHotRows(directory.resolve("lazy.db"))) {
+                StoreFixture lazy = StoreFixture.withoutRowCache(directory.resolve("lazy.db"))) {
             NaiveHistory model = new NaiveHistory();
             for (Step step : steps) {
                 run(step, sliced, lazy, model);
@@ -108,7 +108,7 @@ class StoreModelTest {
             }
         } else if (step instanceof Step.Slice slice) {
             sliced.store.compactSlice(slice.rows());
-            sliced.store.packSlice(slice.rows() % 2 == 0);
+            sliced.store.defragmentSlice(slice.rows() % 2 == 0);
             verify(sliced, model);
         } else if (step instanceof Step.Reopen reopen) {
             if (reopen.clean()) {

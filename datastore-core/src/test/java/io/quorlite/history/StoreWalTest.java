@@ -30,12 +30,12 @@ class StoreWalTest {
     @Test
     void lowDiskModeTruncatesWalAndKeepsItSmall() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory.resolve("store.db"))) {
-            assertThat(largestWal(fixture, 200)).isGreaterThan(4 * Checkpointer.WAL_BYTES_SPARING);
+            assertThat(largestWal(fixture, 200)).isGreaterThan(4 * Checkpointer.WAL_BYTES_LOW_DISK);
 
-            fixture.store.spareDisk(true);
+            fixture.store.minimizeDiskUse(true);
 
             assertThat(Files.size(wal(fixture))).isZero();
-            assertThat(largestWal(fixture, 200)).isLessThan(2 * Checkpointer.WAL_BYTES_SPARING);
+            assertThat(largestWal(fixture, 200)).isLessThan(2 * Checkpointer.WAL_BYTES_LOW_DISK);
             assertThat(fixture.fatal).isEmpty();
         }
     }

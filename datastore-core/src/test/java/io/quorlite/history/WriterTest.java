@@ -16,7 +16,7 @@ class WriterTest {
     /** The commit may have failed on another thread that has not reported the error yet. */
     @Test
     void beginRethrowsEarlierCommitFailure() throws Exception {
-        SqliteDatabase<RowReader> database = SqliteStore.openLoaded(temp.resolve("a.db"), 1);
+        SqliteDatabase<HistoryRowReader> database = SqliteStore.openLoaded(temp.resolve("a.db"), 1);
         try (Statement statement = database.writer().createStatement()) {
             statement.execute("PRAGMA foreign_keys = ON");
             statement.execute("CREATE TABLE parent(a INTEGER PRIMARY KEY)");
@@ -24,7 +24,7 @@ class WriterTest {
             Writer writer = new Writer(database.writer(), MetaTable.read(database.writer()));
             writer.begin();
             statement.execute("INSERT INTO child VALUES (1)"); // violates a deferred constraint, so the commit fails
-            writer.leave();
+            writer.endBatch();
 
             assertThatThrownBy(writer::save).isInstanceOf(StorageException.class);
 

@@ -58,7 +58,7 @@ class OutvotedTest {
     /** Members 1 to n, of which the last ones may be learners, and the reports that the leader has received. */
     private static final class Cluster {
         final TreeMap<Long, Data> members = new TreeMap<>();
-        final TreeMap<Long, Hashes> told = new TreeMap<>();
+        final TreeMap<Long, Hashes> reports = new TreeMap<>();
         final Set<Long> learners = new TreeSet<>();
         long leader = 1;
         long index = 1;
@@ -81,7 +81,7 @@ class OutvotedTest {
 
         Cluster(Cluster other) {
             members.putAll(other.members);
-            told.putAll(other.told);
+            reports.putAll(other.reports);
             learners.addAll(other.learners);
             leader = other.leader;
             index = other.index;
@@ -119,27 +119,27 @@ class OutvotedTest {
          * Simulates a member's periodic report to the leader, which responds whether the member has diverged. Other
          * members' reports may be stale.
          */
-        void tell(long id) {
-            told.put(id, member(id).hashes());
-            if (comparison().outvoted().containsKey(id)) {
+        void report(long id) {
+            reports.put(id, member(id).hashes());
+            if (comparison().diverged().containsKey(id)) {
                 assertThat(member(id).wrong()).as("the data of %d is wrong", id).isTrue();
                 outvoted++;
             }
-            Set<Long> same = comparison().same();
+            Set<Long> same = comparison().membersWithEqualContent();
             if (same.contains(id)) {
                 members.put(id, member(id).comparedWith(same));
             }
         }
 
-        void tellAll() {
+        void reportAll() {
             for (int round = 0; round < 2; round++) {
-                List.copyOf(members.keySet()).forEach(this::tell);
+                List.copyOf(members.keySet()).forEach(this::report);
             }
         }
 
-        Comparison comparison() {
-            told.put(leader, member(leader).hashes());
-            return new Comparison(leader, told, voters());
+        HashComparison comparison() {
+            reports.put(leader, member(leader).hashes());
+            return new HashComparison(leader, reports, voters());
         }
 
         Set<Long> voters() {
@@ -159,12 +159,12 @@ class OutvotedTest {
         List<Named> steps = new ArrayList<>();
         steps.add(new Named("write", cluster -> cluster.write(true)));
         steps.add(new Named("write elsewhere", cluster -> cluster.write(false)));
-        steps.add(new Named("all tell", Cluster::tellAll));
+        steps.add(new Named("all tell", Cluster::reportAll));
         for (long id = 1; id <= size; id++) {
             long one = id;
             steps.add(new Named("fault in " + one, cluster -> cluster.fail(one)));
             steps.add(new Named(one + " is opened again", cluster -> cluster.reopen(one)));
-            steps.add(new Named(one + " tells", cluster -> cluster.tell(one)));
+            steps.add(new Named(one + " tells", cluster -> cluster.report(one)));
             LongStream.rangeClosed(1, size)
                     .filter(other -> other != one)
                     .forEach(
@@ -185,14 +185,14 @@ class OutvotedTest {
     @Test
     void correctMemberIsNeverOutvotedInShortRunsWithThreeVoters() {
         Cluster begun = new Cluster(3);
-        begun.tellAll();
+        begun.reportAll();
         assertThat(tell(begun, steps(3), new ArrayList<>())).isGreaterThan(100_000);
     }
 
     @Test
     void correctMemberIsNeverOutvotedInShortRunsWithTwoVotersAndLearner() {
         Cluster begun = new Cluster(2, 1);
-        begun.tellAll();
+        begun.reportAll();
         assertThat(tell(begun, steps(3), new ArrayList<>())).isGreaterThan(100_000);
     }
 
@@ -256,16 +256,16 @@ class OutvotedTest {
     void divergedLearnerIsOutvotedAndStaysOutvoted() {
         for (int voters = 2; voters <= 3; voters++) {
             Cluster cluster = new Cluster(voters, 2);
-            cluster.tellAll();
+            cluster.reportAll();
             long wrong = voters + 1;
             cluster.fail(wrong);
             for (int look = 0; look < 3; look++) {
                 cluster.write(true);
-                cluster.tellAll();
+                cluster.reportAll();
             }
 
-            assertThat(cluster.comparison().outvoted()).containsOnlyKeys(wrong);
-            assertThat(cluster.comparison().different()).isEmpty();
+            assertThat(cluster.comparison().diverged()).containsOnlyKeys(wrong);
+            assertThat(cluster.comparison().undecided()).isEmpty();
         }
     }
 
@@ -273,13 +273,13 @@ class OutvotedTest {
     @Test
     void singleVoterNeverOutvotesLearners() {
         Cluster cluster = new Cluster(1, 2);
-        cluster.tellAll();
+        cluster.reportAll();
         cluster.fail(1);
         cluster.write(true);
-        cluster.tellAll();
+        cluster.reportAll();
 
-        assertThat(cluster.comparison().outvoted()).isEmpty();
-        assertThat(cluster.comparison().verdict()).isEqualTo(Verdict.DIFFERENT);
+        assertThat(cluster.comparison().diverged()).isEmpty();
+        assertThat(cluster.comparison().verdict()).isEqualTo(HashVerdict.DIFFERENT);
     }
 
     @Test
@@ -287,18 +287,18 @@ class OutvotedTest {
         for (int size = 1; size <= 5; size++) {
             for (long wrong = 1; wrong <= size; wrong++) {
                 Cluster cluster = new Cluster(size);
-                cluster.tellAll();
+                cluster.reportAll();
                 cluster.fail(wrong);
                 cluster.reopen(wrong); // a restart must not hide the fault
                 cluster.write(true);
-                cluster.tellAll();
+                cluster.reportAll();
 
-                Comparison now = cluster.comparison();
-                assertThat(now.outvoted().keySet())
+                HashComparison now = cluster.comparison();
+                assertThat(now.diverged().keySet())
                         .as("%d of %d", wrong, size)
                         .isEqualTo(size < 3 ? Set.of() : Set.of(wrong));
                 assertThat(now.verdict())
-                        .isEqualTo(size == 1 || (size > 2 && wrong != 1) ? Verdict.SOUND : Verdict.DIFFERENT);
+                        .isEqualTo(size == 1 || (size > 2 && wrong != 1) ? HashVerdict.SOUND : HashVerdict.DIFFERENT);
             }
         }
     }
@@ -306,28 +306,28 @@ class OutvotedTest {
     @Test
     void memberThatInstalledWrongSnapshotIsNotWitness() {
         Cluster cluster = new Cluster(3);
-        cluster.tellAll();
+        cluster.reportAll();
         cluster.fail(1);
         cluster.copy(1, 2);
         cluster.write(false);
-        cluster.tellAll();
+        cluster.reportAll();
         cluster.write(true);
-        cluster.tellAll();
+        cluster.reportAll();
 
-        assertThat(cluster.comparison().outvoted()).isEmpty();
-        assertThat(cluster.comparison().verdict()).isEqualTo(Verdict.DIFFERENT);
+        assertThat(cluster.comparison().diverged()).isEmpty();
+        assertThat(cluster.comparison().verdict()).isEqualTo(HashVerdict.DIFFERENT);
     }
 
     @Test
     void twoAgainstTwoDecideNothing() {
         Cluster cluster = new Cluster(4);
-        cluster.tellAll();
+        cluster.reportAll();
         cluster.fail(1);
         cluster.copy(1, 2);
         cluster.write(true);
-        cluster.tellAll();
+        cluster.reportAll();
 
-        assertThat(cluster.comparison().outvoted()).isEmpty();
+        assertThat(cluster.comparison().diverged()).isEmpty();
     }
 
     /**
@@ -340,15 +340,15 @@ class OutvotedTest {
         cluster.fail(1);
         cluster.copy(1, 2);
         cluster.write(false);
-        cluster.tellAll();
+        cluster.reportAll();
         assertThat(cluster.member(2).hashes().comparedWith()).containsExactlyInAnyOrder(1L, 2L);
 
         cluster.members.put(3L, cluster.right.opened(cluster.index));
         cluster.write(true);
-        cluster.tellAll();
+        cluster.reportAll();
 
-        assertThat(cluster.comparison().outvoted()).isEmpty();
-        assertThat(cluster.comparison().verdict()).isEqualTo(Verdict.DIFFERENT);
+        assertThat(cluster.comparison().diverged()).isEmpty();
+        assertThat(cluster.comparison().verdict()).isEqualTo(HashVerdict.DIFFERENT);
     }
 
     /** After all members' content hashes have matched, it no longer matters which of them installed a snapshot. */
@@ -358,12 +358,12 @@ class OutvotedTest {
         cluster.copy(1, 2);
         cluster.copy(1, 3);
         cluster.write(false);
-        cluster.tellAll();
+        cluster.reportAll();
         cluster.fail(1);
         cluster.write(true);
-        cluster.tellAll();
+        cluster.reportAll();
 
-        assertThat(cluster.comparison().outvoted()).containsOnlyKeys(1L);
+        assertThat(cluster.comparison().diverged()).containsOnlyKeys(1L);
         assertThat(cluster.comparison().isSettledBeyond(cluster.index))
                 .as("its own data is the wrong one")
                 .isFalse();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class RoleKeeperTest {
     private static final RoleTargets THREE_AND_ONE = new RoleTargets(3, 1);
 
-    private static final ProposalListener CARELESS = new ProposalListener() {
+    private static final ProposalListener FAIL_ON_ERROR = new ProposalListener() {
         @Override
         public void sent(long term) {}
 
@@ -104,7 +104,7 @@ class RoleKeeperTest {
     private void pass(long millis) {
         for (long end = nowMillis + millis; nowMillis < end; ) {
             nowMillis += RoleKeeper.TICK_MILLIS;
-            due.add(keeper::look);
+            due.add(keeper::poll);
             while (!due.isEmpty()) {
                 due.remove().run();
             }
@@ -179,7 +179,7 @@ class RoleKeeperTest {
         assertThat(roles()).startsWith("1 VOTER, 2 VOTER, 3 VOTER, 4 STANDBY");
 
         group.refuseChangesOf(0);
-        pass(RoleKeeper.ASIDE_MILLIS_MIN);
+        pass(RoleKeeper.BACKOFF_MILLIS_MIN);
 
         assertThat(roles()).startsWith("1 VOTER, 2 SPARE, 3 VOTER, 4 VOTER");
     }
@@ -247,7 +247,7 @@ class RoleKeeperTest {
 
     private void write(int entries) {
         for (int i = 0; i < entries; i++) {
-            member(1).propose(new byte[] {1}, CARELESS);
+            member(1).propose(new byte[] {1}, FAIL_ON_ERROR);
         }
     }
 

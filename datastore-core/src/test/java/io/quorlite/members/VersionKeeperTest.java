@@ -97,7 +97,7 @@ class VersionKeeperTest {
         start(2);
         pass(Duration.ofSeconds(60));
         assertThat(version.isAtLeast(0, 2)).as("with a member to come").isFalse();
-        assertThat(records.get(VersionCall.RECORD)).as("asked in vain").isEmpty();
+        assertThat(records.get(VersionPoll.RECORD)).as("asked in vain").isEmpty();
 
         start(3);
         pass(Duration.ofSeconds(1));
@@ -134,7 +134,7 @@ class VersionKeeperTest {
         start(2);
         older(3);
         pass(Duration.ofSeconds(1));
-        MemberRelease answer = new MemberRelease(new Release(0, 2), VersionCall.asked(records));
+        MemberRelease answer = new MemberRelease(new Release(0, 2), VersionPoll.currentNumber(records));
         records.commit(SystemTxn.put(MemberRelease.recordName(3), answer.encode()))
                 .join();
 

@@ -28,43 +28,43 @@ class TxnValidatorTest {
     void rejectsEmptyKeyInAnyOperationOrCompare() {
         KeyRange empty = KeyRange.of(Bytes.EMPTY, bytes("z"));
 
-        refuses(txn(EMPTY_KEY), Kind.EMPTY_KEY);
-        refuses(txn(Op.Range.of(empty)), Kind.EMPTY_KEY);
-        refuses(txn(new Op.DeleteRange(empty, false)), Kind.EMPTY_KEY);
-        refuses(new Txn(List.of(Compare.modRevision(Bytes.EMPTY, 0)), List.of(), List.of()), Kind.EMPTY_KEY);
-        refuses(new Txn(List.of(), List.of(), List.of(EMPTY_KEY)), Kind.EMPTY_KEY);
+        rejects(txn(EMPTY_KEY), Kind.EMPTY_KEY);
+        rejects(txn(Op.Range.of(empty)), Kind.EMPTY_KEY);
+        rejects(txn(new Op.DeleteRange(empty, false)), Kind.EMPTY_KEY);
+        rejects(new Txn(List.of(Compare.modRevision(Bytes.EMPTY, 0)), List.of(), List.of()), Kind.EMPTY_KEY);
+        rejects(new Txn(List.of(), List.of(), List.of(EMPTY_KEY)), Kind.EMPTY_KEY);
         accepts(txn(Op.Range.of(KeyRange.all())));
     }
 
     @Test
     void rejectsValueWithIgnoreValueAndLeaseWithIgnoreLease() {
-        refuses(txn(VALUE_PROVIDED), Kind.VALUE_PROVIDED);
-        refuses(txn(LEASE_PROVIDED), Kind.LEASE_PROVIDED);
+        rejects(txn(VALUE_PROVIDED), Kind.VALUE_PROVIDED);
+        rejects(txn(LEASE_PROVIDED), Kind.LEASE_PROVIDED);
         accepts(txn(new Op.Put(bytes("k"), Bytes.EMPTY, 0, false, true, true)));
     }
 
     @Test
     void reportsFirstErrorInEtcdOrder() {
-        refuses(txn(LEASE_PROVIDED, EMPTY_KEY), Kind.LEASE_PROVIDED);
-        refuses(
+        rejects(txn(LEASE_PROVIDED, EMPTY_KEY), Kind.LEASE_PROVIDED);
+        rejects(
                 new Txn(List.of(Compare.modRevision(Bytes.EMPTY, 0)), List.of(VALUE_PROVIDED), List.of()),
                 Kind.EMPTY_KEY);
-        refuses(txn(putOp("a", "1"), putOp("a", "2"), VALUE_PROVIDED), Kind.VALUE_PROVIDED);
-        refuses(new Txn(List.of(), List.of(putOp("a", "1"), putOp("a", "2")), List.of(EMPTY_KEY)), Kind.EMPTY_KEY);
+        rejects(txn(putOp("a", "1"), putOp("a", "2"), VALUE_PROVIDED), Kind.VALUE_PROVIDED);
+        rejects(new Txn(List.of(), List.of(putOp("a", "1"), putOp("a", "2")), List.of(EMPTY_KEY)), Kind.EMPTY_KEY);
     }
 
     @Test
     void operationLimitCountsLongestListAndNestedTransactions() {
         accepts(txn(puts(3)), 3);
-        refuses(txn(puts(4)), 3, Kind.TOO_MANY_OPERATIONS);
-        refuses(
+        rejects(txn(puts(4)), 3, Kind.TOO_MANY_OPERATIONS);
+        rejects(
                 new Txn(Collections.nCopies(4, Compare.modRevision(bytes("a"), 0)), List.of(), List.of()),
                 3,
                 Kind.TOO_MANY_OPERATIONS);
         accepts(new Txn(List.of(), List.of(puts(3)), List.of(puts(3))), 3);
         accepts(txn(new Op.Nested(txn(puts(2)))), 3);
-        refuses(txn(new Op.Nested(txn(puts(3)))), 3, Kind.TOO_MANY_OPERATIONS);
-        refuses(txn(new Op.Nested(txn(puts(2))), get("x")), 3, Kind.TOO_MANY_OPERATIONS);
+        rejects(txn(new Op.Nested(txn(puts(3)))), 3, Kind.TOO_MANY_OPERATIONS);
+        rejects(txn(new Op.Nested(txn(puts(2))), get("x")), 3, Kind.TOO_MANY_OPERATIONS);
     }
 
     @Test
@@ -73,15 +73,15 @@ class TxnValidatorTest {
         for (int i = 0; i < Txn.DEPTH_MAX + 1; i++) {
             deep = txn(new Op.Nested(deep));
         }
-        refuses(deep, Integer.MAX_VALUE, Kind.TOO_MANY_OPERATIONS);
+        rejects(deep, Integer.MAX_VALUE, Kind.TOO_MANY_OPERATIONS);
     }
 
     @Test
     void rejectsKeyPutTwice() {
-        refuses(txn(putOp("a", "1"), putOp("a", "1")), Kind.DUPLICATE_KEY);
-        refuses(txn(putOp("a", "1"), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
-        refuses(txn(new Op.Nested(txn(putOp("a", "1"))), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
-        refuses(new Txn(List.of(), List.of(), List.of(putOp("a", "1"), putOp("a", "1"))), Kind.DUPLICATE_KEY);
+        rejects(txn(putOp("a", "1"), putOp("a", "1")), Kind.DUPLICATE_KEY);
+        rejects(txn(putOp("a", "1"), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(txn(putOp("a", "1"))), new Op.Nested(txn(putOp("a", "1")))), Kind.DUPLICATE_KEY);
+        rejects(new Txn(List.of(), List.of(), List.of(putOp("a", "1"), putOp("a", "1"))), Kind.DUPLICATE_KEY);
     }
 
     @Test
@@ -90,17 +90,17 @@ class TxnValidatorTest {
 
         accepts(either);
         accepts(txn(new Op.Nested(either)));
-        refuses(txn(new Op.Nested(either), putOp("a", "1")), Kind.DUPLICATE_KEY);
-        refuses(txn(new Op.Nested(either), new Op.Nested(either)), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(either), putOp("a", "1")), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(either), new Op.Nested(either)), Kind.DUPLICATE_KEY);
     }
 
     @Test
     void rejectsPutAndDeleteOfSameKeyInEitherOrder() {
-        refuses(txn(putOp("b", "1"), deleteOp("a", "c")), Kind.DUPLICATE_KEY);
-        refuses(txn(deleteOp("b"), putOp("b", "1")), Kind.DUPLICATE_KEY);
-        refuses(txn(new Op.Nested(txn(putOp("b", "1"))), deleteOp("b")), Kind.DUPLICATE_KEY);
-        refuses(txn(new Op.Nested(txn(deleteOp("b"))), putOp("b", "1")), Kind.DUPLICATE_KEY);
-        refuses(txn(new Op.Nested(txn(deleteOp("b"))), new Op.Nested(txn(putOp("b", "1")))), Kind.DUPLICATE_KEY);
+        rejects(txn(putOp("b", "1"), deleteOp("a", "c")), Kind.DUPLICATE_KEY);
+        rejects(txn(deleteOp("b"), putOp("b", "1")), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(txn(putOp("b", "1"))), deleteOp("b")), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(txn(deleteOp("b"))), putOp("b", "1")), Kind.DUPLICATE_KEY);
+        rejects(txn(new Op.Nested(txn(deleteOp("b"))), new Op.Nested(txn(putOp("b", "1")))), Kind.DUPLICATE_KEY);
         accepts(txn(deleteOp("a", "c"), putOp("c", "1"), deleteOp("d")));
         accepts(txn(deleteOp("a", "c"), deleteOp("b", "d")));
         accepts(txn(deleteOp("c", "a"), putOp("b", "1")));
@@ -151,11 +151,11 @@ class TxnValidatorTest {
         assertThatCode(() -> TxnValidator.validate(txn, operationsMax)).doesNotThrowAnyException();
     }
 
-    private static void refuses(Txn txn, Kind kind) {
-        refuses(txn, 128, kind);
+    private static void rejects(Txn txn, Kind kind) {
+        rejects(txn, 128, kind);
     }
 
-    private static void refuses(Txn txn, int operationsMax, Kind kind) {
+    private static void rejects(Txn txn, int operationsMax, Kind kind) {
         assertThatThrownBy(() -> TxnValidator.validate(txn, operationsMax))
                 .isInstanceOfSatisfying(
                         InvalidRequestException.class, e -> assertThat(e.kind()).isEqualTo(kind));

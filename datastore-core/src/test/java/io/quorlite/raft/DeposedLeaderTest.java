@@ -52,7 +52,7 @@ class DeposedLeaderTest {
                         new PeerTransport(PeerTransportConfig.of(CLUSTER, 9, new PeerAddress("127.0.0.1", 0)), book)) {
             follower.start(replica);
             peer.start();
-            Waiting.until("connected", () -> peer.connect(4));
+            Polling.until("connected", () -> peer.connect(4));
 
             assertThatThrownBy(() -> append(peer, 5, 6))
                     .isInstanceOf(ExecutionException.class)

@@ -22,7 +22,7 @@ final class EngineSimulation implements AutoCloseable {
     private static final long SETTLE_MILLIS_MAX = 180_000;
 
     private final Random random;
-    private final EngineRecord record = new EngineRecord();
+    private final SimulationHistory record = new SimulationHistory();
     private final FaultyNetwork network;
     private final List<SimulatedEngine> members = new ArrayList<>();
     private final long[] startAtMillis;
@@ -49,7 +49,7 @@ final class EngineSimulation implements AutoCloseable {
         }
     }
 
-    EngineRecord record() {
+    SimulationHistory record() {
         return record;
     }
 
@@ -59,7 +59,7 @@ final class EngineSimulation implements AutoCloseable {
         }
         long began = System.nanoTime();
         long nextFault = 500;
-        for (long now = 0; now < millis && record.breaches().isEmpty(); now = elapsedMillis(began)) {
+        for (long now = 0; now < millis && record.violations().isEmpty(); now = elapsedMillis(began)) {
             SimulatedEngine caller = members.get(random.nextInt(members.size()));
             if (random.nextInt(4) == 0) {
                 caller.read();
@@ -74,7 +74,7 @@ final class EngineSimulation implements AutoCloseable {
             Thread.sleep(1 + random.nextInt(4)); // paces the calls; does not wait for a condition
         }
         settle();
-        return record.breaches();
+        return record.violations();
     }
 
     private static long elapsedMillis(long beganNanos) {
@@ -111,7 +111,7 @@ final class EngineSimulation implements AutoCloseable {
             case 3 -> cutOff(member.id(), true, true);
             case 4 -> cutOff(member.id(), true, false);
             case 5 -> cutOff(member.id(), false, true);
-            case 6 -> network.trouble(random.nextDouble() * 0.3);
+            case 6 -> network.setFaultRate(random.nextDouble() * 0.3);
             case 7, 8 -> network.heal();
             case 9 -> change(member);
             case 10 -> member.failNextSync();
@@ -152,7 +152,7 @@ final class EngineSimulation implements AutoCloseable {
         }
     }
 
-    private void letInTheRest() {
+    private void addRemainingMembers() {
         for (SimulatedEngine leader : members) {
             if (leader.isRunning() && leader.raft().status().isLeader()) {
                 List<Member> group = leader.raft().members();
@@ -171,14 +171,15 @@ final class EngineSimulation implements AutoCloseable {
             member.losePowerIn(Long.MAX_VALUE);
         }
         long began = System.nanoTime();
-        while (!(settled() && staysSettled()) && record.breaches().isEmpty()) {
+        while (!(settled() && staysSettled()) && record.violations().isEmpty()) {
             revive(Long.MAX_VALUE);
-            letInTheRest();
+            addRemainingMembers();
             for (SimulatedEngine member : members) {
                 member.propose("n" + member.id() + "-" + ++proposed);
             }
             if (elapsedMillis(began) > SETTLE_MILLIS_MAX) {
-                record.breach("no agreement " + SETTLE_MILLIS_MAX + " ms after all was healed: " + standing());
+                record.violation(
+                        "no agreement " + SETTLE_MILLIS_MAX + " ms after all was healed: " + describeMembers());
                 break;
             }
             for (int look = 0; look < 40 && !settled(); look++) {
@@ -186,12 +187,12 @@ final class EngineSimulation implements AutoCloseable {
             }
         }
         for (SimulatedEngine member : members) {
-            record.judge(member.id(), member.state().entries());
+            record.check(member.id(), member.state().entries());
         }
     }
 
     /** Describes each member's state for the failure message, because the failure may not be reproducible. */
-    private String standing() {
+    private String describeMembers() {
         return members.stream()
                 .map(member -> member.isRunning()
                         ? member.raft().status() + ", applied " + member.state().index() + ", sees "

@@ -3,8 +3,8 @@ package io.quorlite.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import io.quorlite.raft.log.DeafDisk;
 import io.quorlite.raft.log.Disk;
+import io.quorlite.raft.log.SyncSkippingDisk;
 import io.quorlite.simulation.SeedLoop;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
@@ -64,9 +64,10 @@ class EngineSimulationTest {
 
     @Test
     void detectsLogThatAcknowledgesBeforeSync() throws Exception {
-        UnaryOperator<Disk> deaf = disk -> new DeafDisk(
+        UnaryOperator<Disk> deaf = disk -> new SyncSkippingDisk(
                 disk,
-                (call, path) -> call == DeafDisk.Call.FORCE && path.toString().endsWith(".segment"));
+                (call, path) ->
+                        call == SyncSkippingDisk.Call.FORCE && path.toString().endsWith(".segment"));
         for (long seed = 1; seed <= 10; seed++) {
             List<String> breaches = run(seed, 3, 3, deaf);
             if (!breaches.isEmpty()) {

@@ -16,7 +16,8 @@ public final class GatedDisk {
 
     /** Creates a replicated log on this disk. */
     public Replication log(RaftConfig config) {
-        return new RaftReplication(config, new RaftPorts(disk(), RaftPorts.REAL.transports(), RaftPorts.REAL.timers()));
+        return new RaftReplication(
+                config, new RaftEnvironment(disk(), RaftEnvironment.REAL.transports(), RaftEnvironment.REAL.timers()));
     }
 
     public void shut() {

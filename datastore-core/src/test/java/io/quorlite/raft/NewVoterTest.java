@@ -32,7 +32,7 @@ class NewVoterTest {
             int behind = promoted % 3 + 1;
             write(trio, leader, "before", behind);
             change(trio, leader, new MemberChange.Demote(promoted));
-            Waiting.until("a learner", () -> trio.raft(promoted).status().role() == Role.LEARNER);
+            Polling.until("a learner", () -> trio.raft(promoted).status().role() == Role.LEARNER);
             write(trio, leader, "as a learner", promoted);
             trio.stop(promoted);
             trio.start(promoted);
@@ -69,7 +69,7 @@ class NewVoterTest {
         trio.start(behind);
 
         assertThat(trio.leader(promoted, behind)).isEqualTo(promoted);
-        Waiting.until("all is there", () -> trio.replica(behind).applied().contains("last"));
+        Polling.until("all is there", () -> trio.replica(behind).applied().contains("last"));
     }
 
     private static void change(Trio trio, int leader, MemberChange change) throws Exception {
@@ -78,6 +78,6 @@ class NewVoterTest {
 
     private static void write(Trio trio, int leader, String text, int seenBy) throws Exception {
         trio.replica(leader).propose(trio.raft(leader), text).get(60, TimeUnit.SECONDS);
-        Waiting.until(text, () -> trio.replica(seenBy).applied().contains(text));
+        Polling.until(text, () -> trio.replica(seenBy).applied().contains(text));
     }
 }

@@ -44,7 +44,7 @@ class PreVoteTest {
             try (PeerTransport restarted =
                     new PeerTransport(PeerTransportConfig.of(CLUSTER, away, new PeerAddress("127.0.0.1", 0)), book)) {
                 restarted.start();
-                Waiting.until("connected", () -> restarted.connect(leader));
+                Polling.until("connected", () -> restarted.connect(leader));
                 for (int i = 0; i < ASKED; i++) {
                     // covers the whole period in which the leader still considers it alive
                     assertThat(preVote(restarted, away, leader, status).getGranted())

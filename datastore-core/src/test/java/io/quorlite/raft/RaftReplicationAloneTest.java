@@ -87,7 +87,7 @@ class RaftReplicationAloneTest {
 
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
-            Waiting.until(
+            Polling.until(
                     "leader",
                     () -> replica.events.contains("gained " + raft.status().term()));
 
@@ -101,10 +101,10 @@ class RaftReplicationAloneTest {
     void startupClearsStagingExceptResumableDownload() throws Exception {
         Path staging = Files.createDirectories(directory.resolve("staging"));
         Path former = Files.createDirectories(directory.resolve("raft").resolve("staging"));
-        Path kept = Files.write(staging.resolve(StagedCopy.NAME), new byte[1]);
+        Path kept = Files.write(staging.resolve(SnapshotStagingFile.NAME), new byte[1]);
         Files.write(staging.resolve("copy-1"), new byte[1]);
         Files.write(former.resolve("copy-2"), new byte[1]);
-        Files.write(former.resolve(StagedCopy.NAME), new byte[1]);
+        Files.write(former.resolve(SnapshotStagingFile.NAME), new byte[1]);
 
         try (FileReplica replica = replica();
                 RaftReplication raft =
@@ -128,7 +128,7 @@ class RaftReplicationAloneTest {
         }
 
         CountingDisk disk = new CountingDisk();
-        RaftPorts ports = new RaftPorts(disk.disk(), PeerTransport::new, UnaryOperator.identity());
+        RaftEnvironment ports = new RaftEnvironment(disk.disk(), PeerTransport::new, UnaryOperator.identity());
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, new RaftReplication(config().build(), ports))) {
             replica.propose(raft, "after").get(60, TimeUnit.SECONDS);
@@ -204,7 +204,7 @@ class RaftReplicationAloneTest {
         RaftConfig config = config().logTailEntries(5).snapshotEntries(10).build();
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config)) {
-            Waiting.until("record", () -> {
+            Polling.until("record", () -> {
                 replica.propose(raft, "entry " + System.nanoTime()).join();
                 return Files.exists(directory.resolve("raft/snapshot"));
             });
@@ -222,7 +222,7 @@ class RaftReplicationAloneTest {
                 replica.propose(raft, large).get(60, TimeUnit.SECONDS);
             }
             assertThat(directory.resolve("raft/snapshot")).doesNotExist();
-            Waiting.until("record", () -> {
+            Polling.until("record", () -> {
                 replica.propose(raft, large).join();
                 return Files.exists(directory.resolve("raft/snapshot"));
             });
@@ -274,7 +274,7 @@ class RaftReplicationAloneTest {
             replica.failOn = "bad";
 
             CompletableFuture<Long> bad = replica.propose(raft, "bad");
-            Waiting.until("fatal", () -> replica.fatal != null);
+            Polling.until("fatal", () -> replica.fatal != null);
             CompletableFuture<Long> after = replica.propose(raft, "after");
 
             assertThat(replica.fatal).hasMessageContaining("told to fail");
@@ -318,7 +318,7 @@ class RaftReplicationAloneTest {
 
     private static RaftReplication started(FileReplica replica, RaftReplication raft) throws IOException {
         raft.start(replica);
-        Waiting.until("leader", () -> raft.status().isLeader() && raft.status().leaderId() == 7);
+        Polling.until("leader", () -> raft.status().isLeader() && raft.status().leaderId() == 7);
         return raft;
     }
 

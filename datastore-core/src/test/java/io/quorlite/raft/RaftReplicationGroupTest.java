@@ -51,7 +51,7 @@ class RaftReplicationGroupTest {
                 each.get(60, TimeUnit.SECONDS);
             }
 
-            Waiting.until("all applied", () -> allApplied(trio, 300));
+            Polling.until("all applied", () -> allApplied(trio, 300));
             assertThat(trio.replica(2).applied()).isEqualTo(trio.replica(1).applied());
             assertThat(trio.replica(3).applied()).isEqualTo(trio.replica(1).applied());
             assertThat(new HashSet<>(trio.replica(1).applied())).hasSize(300);
@@ -113,8 +113,8 @@ class RaftReplicationGroupTest {
             }
             trio.start(old);
 
-            Waiting.until("caught up", () -> trio.replica(old).applied().containsAll(acknowledged));
-            Waiting.until(
+            Polling.until("caught up", () -> trio.replica(old).applied().containsAll(acknowledged));
+            Polling.until(
                     "equal",
                     () -> trio.replica(old)
                                     .applied()
@@ -155,16 +155,16 @@ class RaftReplicationGroupTest {
             assertThatThrownBy(() -> barrier.get(60, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(ReplicationException.class);
-            Waiting.until("stepped down", () -> !trio.raft(leader).status().isLeader());
+            Polling.until("stepped down", () -> !trio.raft(leader).status().isLeader());
             // While the leader steps down, the error may still be LEADER_CHANGED.
-            Waiting.until("says that there is no leader", () -> {
+            Polling.until("says that there is no leader", () -> {
                 CompletableFuture<Long> next = trio.raft(leader).readBarrier();
                 return next.handle((index, refusal) -> String.valueOf(refusal).contains("no leader"))
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join();
             });
             // The apply thread reports the loss of leadership asynchronously.
-            Waiting.until("told", () -> trio.replica(leader).events.contains("lost"));
+            Polling.until("told", () -> trio.replica(leader).events.contains("lost"));
         }
     }
 
@@ -187,7 +187,7 @@ class RaftReplicationGroupTest {
 
             trio.stop(old);
             trio.start(old); // its entry is overwritten
-            Waiting.until("caught up", () -> trio.replica(old).applied().contains("by the new leader"));
+            Polling.until("caught up", () -> trio.replica(old).applied().contains("by the new leader"));
             assertThat(trio.replica(old).applied()).doesNotContain("never committed");
         }
     }
@@ -224,7 +224,7 @@ class RaftReplicationGroupTest {
                 trio.start(victim);
             }
 
-            Waiting.until("equal", () -> {
+            Polling.until("equal", () -> {
                 List<String> one = trio.replica(1).applied();
                 return one.containsAll(acknowledged)
                         && one.equals(trio.replica(2).applied())
@@ -250,7 +250,7 @@ class RaftReplicationGroupTest {
             }
             List<String> written = trio.replica(before).applied();
             for (int id : others(lagging)) {
-                Waiting.until("applied", () -> trio.replica(id).applied().equals(written));
+                Polling.until("applied", () -> trio.replica(id).applied().equals(written));
                 trio.stop(id);
                 trio.start(id);
             }
@@ -259,7 +259,7 @@ class RaftReplicationGroupTest {
 
             trio.start(lagging);
 
-            Waiting.until(
+            Polling.until(
                     "caught up",
                     () -> trio.replica(lagging).appliedIndex()
                             >= trio.replica(leader).appliedIndex());
@@ -275,7 +275,7 @@ class RaftReplicationGroupTest {
             for (int lost : others(survivor)) {
                 trio.stop(lost);
             }
-            Waiting.until("stepped down", () -> !trio.raft(survivor).status().isLeader());
+            Polling.until("stepped down", () -> !trio.raft(survivor).status().isLeader());
             trio.stop(survivor);
             Member alone = trio.members().get(survivor - 1);
 
@@ -285,7 +285,7 @@ class RaftReplicationGroupTest {
 
             assertThat(trio.replica(survivor).applied()).hasSize(2).startsWith("before");
             // the membership is updated after the entries are applied
-            Waiting.until("alone", () -> trio.raft(survivor).members().size() == 1);
+            Polling.until("alone", () -> trio.raft(survivor).members().size() == 1);
             assertThat(trio.raft(survivor).members()).extracting(Member::id).containsExactly((long) survivor);
             assertThat(barrier(trio.raft(survivor)))
                     .isEqualTo(trio.replica(survivor).appliedIndex());
@@ -309,12 +309,12 @@ class RaftReplicationGroupTest {
 
             trio.start(lagging);
 
-            Waiting.until("caught up", () -> trio.replica(lagging).applied().contains("small"));
+            Polling.until("caught up", () -> trio.replica(lagging).applied().contains("small"));
             assertThat(trio.replica(lagging).installs).isEqualTo(1);
             assertThat(trio.replica(lagging).applied())
                     .isEqualTo(trio.replica(leader).applied());
             proposeUntilApplied(trio.replica(lagging), trio.raft(lagging), "from it", new HashSet<>());
-            Waiting.until("copies are gone", () -> staged(lagging) == 0 && staged(leader) == 0);
+            Polling.until("copies are gone", () -> staged(lagging) == 0 && staged(leader) == 0);
 
             // The member can also restart from the installed snapshot.
             trio.stop(lagging);
@@ -336,8 +336,8 @@ class RaftReplicationGroupTest {
             trio.raft(leader)
                     .changeMember(new MemberChange.AddLearner(newcomer))
                     .get(60, TimeUnit.SECONDS);
-            Waiting.until("replicated", () -> trio.replica(4).applied().contains("a"));
-            Waiting.until(
+            Polling.until("replicated", () -> trio.replica(4).applied().contains("a"));
+            Polling.until(
                     "learner",
                     () -> trio.raft(4).status().role() == ReplicationStatus.Role.LEARNER
                             && trio.raft(4).members().size() == 4);
@@ -346,7 +346,7 @@ class RaftReplicationGroupTest {
                     .isGreaterThanOrEqualTo(trio.replica(4).appliedIndex() - 1);
 
             trio.raft(leader).changeMember(new MemberChange.Promote(4)).get(60, TimeUnit.SECONDS);
-            Waiting.until(
+            Polling.until(
                     "voter",
                     () -> trio.raft(4).members().stream()
                                     .filter(m -> !m.learner())
@@ -356,9 +356,9 @@ class RaftReplicationGroupTest {
 
             trio.raft(leader).changeMember(new MemberChange.Demote(4)).get(60, TimeUnit.SECONDS);
             trio.raft(leader).changeMember(new MemberChange.Remove(4)).get(60, TimeUnit.SECONDS);
-            Waiting.until("gone", () -> trio.raft(leader).members().size() == 3);
+            Polling.until("gone", () -> trio.raft(leader).members().size() == 3);
             trio.replica(leader).propose(trio.raft(leader), "without it").get(60, TimeUnit.SECONDS);
-            Waiting.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
+            Polling.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
             assertThat(trio.raft(4).status().role()).isEqualTo(ReplicationStatus.Role.STOPPED);
             assertThatThrownBy(() -> trio.raft(leader)
                             .changeMember(new MemberChange.AddLearner(newcomer))

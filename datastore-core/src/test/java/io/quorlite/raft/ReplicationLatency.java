@@ -49,7 +49,7 @@ final class ReplicationLatency {
             long began = System.nanoTime();
             long index = trio.replica(writer).propose(trio.raft(writer), text).get(60, TimeUnit.SECONDS);
             acknowledged[i] = System.nanoTime() - began;
-            Waiting.until(
+            Polling.until(
                     "applied by all",
                     () -> trio.replica(1).appliedIndex() >= index
                             && trio.replica(2).appliedIndex() >= index

@@ -2,8 +2,8 @@ package io.quorlite.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.raft.log.DeafDisk;
 import io.quorlite.raft.log.Disk;
+import io.quorlite.raft.log.SyncSkippingDisk;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
@@ -36,18 +36,18 @@ class SecondVoterLostTest {
         Member second = Trio.newMember(2);
         try (Trio pair = new Trio(directory, b -> b.networked(true))) {
             pair.start(first, List.of(first));
-            Waiting.until(
+            Polling.until(
                     "a leader that is ready",
                     () -> pair.replica(1).events.stream().anyMatch(event -> event.startsWith("gained")));
-            pair.start(second, List.of(), new DeafDisk(Disk.local(), (call, path) -> hold(pair.raft(2))));
+            pair.start(second, List.of(), new SyncSkippingDisk(Disk.local(), (call, path) -> hold(pair.raft(2))));
             pair.raft(1).changeMember(new MemberChange.AddLearner(second)).get(60, TimeUnit.SECONDS);
 
             var unused = pair.raft(1).changeMember(new MemberChange.Promote(2));
-            Waiting.until("two majorities needed", () -> isJoint(pair.raft(2)));
+            Polling.until("two majorities needed", () -> isJoint(pair.raft(2)));
             pair.cutOff(2);
             cutOff.countDown();
-            Waiting.until("stepped down", () -> !pair.raft(1).status().isLeader());
-            assertThat(membership(pair.raft(1)).reachesMajority())
+            Polling.until("stepped down", () -> !pair.raft(1).status().isLeader());
+            assertThat(membership(pair.raft(1)).hasConnectedQuorum())
                     .as("alone, where both must vote")
                     .isFalse();
             pair.stop(2);

@@ -47,10 +47,10 @@ class SilentLeaderTest {
                     new FileReplica(directory.resolve("db" + self.id()).resolve("entries"));
             RaftReplication raft = new RaftReplication(
                     config,
-                    new RaftPorts(
+                    new RaftEnvironment(
                             Disk.local(),
                             (transport, book, admission) -> new FaultyTransport(network, transport, book, admission),
-                            RaftPorts.REAL.timers()));
+                            RaftEnvironment.REAL.timers()));
             replicas.add(replica);
             rafts.add(raft);
             raft.start(replica);
@@ -69,7 +69,7 @@ class SilentLeaderTest {
 
     @Test
     void silentLeaderSurvivesTwoElectionTimeoutsButIsEventuallyReplaced() throws Exception {
-        Waiting.until(
+        Polling.until(
                 "a leader all know",
                 () -> rafts.stream()
                         .allMatch(raft -> raft.status().leaderId() != 0
@@ -80,7 +80,7 @@ class SilentLeaderTest {
         ReplicationStatus before = rafts.get(leader).status();
 
         silence(before.leaderId());
-        Waiting.until(
+        Polling.until(
                 "silent",
                 () -> rafts.get(leader).progress().stream()
                         .filter(member -> member.memberId() != before.leaderId())
@@ -94,7 +94,7 @@ class SilentLeaderTest {
         });
 
         silence(before.leaderId());
-        Waiting.until(
+        Polling.until(
                 "another leader",
                 () -> rafts.stream()
                         .anyMatch(raft ->

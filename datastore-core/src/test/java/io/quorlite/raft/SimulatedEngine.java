@@ -1,6 +1,6 @@
 package io.quorlite.raft;
 
-import io.quorlite.raft.EngineRecord.Told;
+import io.quorlite.raft.SimulationHistory.Outcome;
 import io.quorlite.raft.log.Disk;
 import io.quorlite.raft.log.SimulatedDisk;
 import io.quorlite.raft.transport.FaultyNetwork;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedEngine {
     private static final long CLOSE_SECONDS_MAX = 60;
 
-    private final EngineRecord record;
+    private final SimulationHistory record;
     private final FaultyNetwork network;
     private final Member self;
     private final List<Member> initial;
@@ -39,11 +39,11 @@ final class SimulatedEngine {
     private final Random timing;
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SimulatedState state = new SimulatedState();
-    private volatile @Nullable Life life;
+    private volatile @Nullable ProcessRun run;
     private volatile boolean syncFails;
 
     SimulatedEngine(
-            EngineRecord record,
+            SimulationHistory record,
             FaultyNetwork network,
             Member self,
             List<Member> initial,
@@ -72,17 +72,17 @@ final class SimulatedEngine {
     }
 
     boolean isRunning() {
-        return life != null;
+        return run != null;
     }
 
     /** Returns whether the member was started and has since hit a power failure or fatal error. */
     boolean isDead() {
-        Life now = life;
+        ProcessRun now = run;
         return now != null && now.dead;
     }
 
     RaftReplication raft() {
-        Life now = life;
+        ProcessRun now = run;
         if (now == null) {
             throw new IllegalStateException("n" + id() + " does not run");
         }
@@ -100,18 +100,18 @@ final class SimulatedEngine {
                 .logTailEntries(20)
                 .snapshotEntries(60)
                 .build();
-        Life made = new Life(new RaftReplication(
+        ProcessRun made = new ProcessRun(new RaftReplication(
                 config,
-                new RaftPorts(
+                new RaftEnvironment(
                         harm.apply(disk),
                         (transport, book, admission) -> new FaultyTransport(network, transport, book, admission),
                         timer -> new FaultyTimer(timer, timing))));
-        life = made;
+        run = made;
         try {
             made.raft.start(made);
         } catch (IOException e) {
             if (disk.hasPower() && !syncFails) {
-                record.breach("n" + id() + " does not start: " + e + ", " + e.getCause());
+                record.violation("n" + id() + " does not start: " + e + ", " + e.getCause());
             }
             made.dead = true;
         }
@@ -130,24 +130,24 @@ final class SimulatedEngine {
 
     /** Kills the member without letting it write to disk, then restores power. */
     void crash(Random random) {
-        Life ending = life;
+        ProcessRun ending = run;
         if (ending == null) {
             return;
         }
         ending.dead = true;
         disk.losePowerIn(0);
         closeWithin(ending.raft);
-        life = null;
+        run = null;
         disk.restartAfterPowerLoss(random);
         syncFails = false;
         state.losePower(random);
     }
 
     void stop() {
-        Life ending = life;
+        ProcessRun ending = run;
         if (ending != null) {
             closeWithin(ending.raft);
-            life = null;
+            run = null;
         }
     }
 
@@ -162,7 +162,7 @@ final class SimulatedEngine {
         try {
             closed.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            record.breach("n" + id() + " does not end");
+            record.violation("n" + id() + " does not end");
         } catch (ExecutionException e) {
             throw new CompletionException(e);
         } catch (InterruptedException e) {
@@ -171,49 +171,49 @@ final class SimulatedEngine {
     }
 
     void propose(String text) {
-        Life now = life;
+        ProcessRun now = run;
         if (now == null || now.dead) {
             return;
         }
-        AtomicReference<Told> told = record.proposed(text);
+        AtomicReference<Outcome> told = record.proposed(text);
         now.raft.propose(text.getBytes(StandardCharsets.UTF_8), new ProposalListener() {
             @Override
             public void sent(long term) {}
 
             @Override
             public void refused(ReplicationException reason) {
-                if (!told.compareAndSet(Told.NOTHING, Told.REFUSED)) {
-                    record.breach("refused after " + told.get() + ": " + text);
+                if (!told.compareAndSet(Outcome.NOTHING, Outcome.REFUSED)) {
+                    record.violation("refused after " + told.get() + ": " + text);
                 }
             }
 
             @Override
             public void unknown(ReplicationException reason) {
-                told.compareAndSet(Told.NOTHING, Told.UNKNOWN);
+                told.compareAndSet(Outcome.NOTHING, Outcome.UNKNOWN);
             }
         });
     }
 
     /** Requests a read index and checks that it covers all previously acknowledged writes. */
     void read() {
-        Life now = life;
+        ProcessRun now = run;
         if (now == null || now.dead) {
             return;
         }
         long floor = record.acknowledgedIndex();
         var unused = now.raft.readBarrier().whenComplete((index, failure) -> {
             if (failure == null && index < floor) {
-                record.breach("stale read at n" + id() + ": barrier " + index + ", acknowledged " + floor);
+                record.violation("stale read at n" + id() + ": barrier " + index + ", acknowledged " + floor);
             }
         });
     }
 
     /** The replica of one process run, from start to crash or stop. */
-    private final class Life implements Replica {
+    private final class ProcessRun implements Replica {
         private final RaftReplication raft;
         private volatile boolean dead;
 
-        Life(RaftReplication raft) {
+        ProcessRun(RaftReplication raft) {
             this.raft = raft;
         }
 
@@ -242,7 +242,7 @@ final class SimulatedEngine {
                 }
                 record.applied(id(), entry);
                 state.append(entry);
-                String text = EngineRecord.text(entry);
+                String text = SimulationHistory.text(entry);
                 if (text.startsWith("n" + id() + "-")) { // a proposal is acknowledged when its own member applies it
                     record.acknowledged(text, entry.index());
                 }
@@ -292,7 +292,7 @@ final class SimulatedEngine {
         @Override
         public void fatal(Throwable cause) {
             if (disk.hasPower() && !dead && !syncFails) {
-                record.breach("n" + id() + " stopped: " + cause);
+                record.violation("n" + id() + " stopped: " + cause);
             }
             dead = true;
         }

@@ -32,7 +32,7 @@ class StoppedMemberTest {
         long term;
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, self)) {
-            Waiting.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
+            Polling.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
             for (int i = 0; i < 10; i++) {
                 replica.propose(raft, "entry " + i).get(60, TimeUnit.SECONDS);
             }
@@ -54,7 +54,7 @@ class StoppedMemberTest {
 
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, self)) {
-            Waiting.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
+            Polling.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
             replica.propose(raft, "after").get(60, TimeUnit.SECONDS);
             assertThat(replica.applied()).hasSize(11).startsWith("entry 0").endsWith("entry 9", "after");
         }
@@ -71,7 +71,7 @@ class StoppedMemberTest {
             trio.stop(follower);
             trio.stop((leader + 1) % 3 + 1);
             var unused = trio.replica(leader).propose(trio.raft(leader), "never acknowledged");
-            Waiting.until("stepped down", () -> !trio.raft(leader).status().isLeader());
+            Polling.until("stepped down", () -> !trio.raft(leader).status().isLeader());
             trio.stop(leader);
             Member survivor = new Member(leader, "n" + leader, self.peerAddress(), false);
             Path files = directory.resolve("raft" + leader);
@@ -85,7 +85,7 @@ class StoppedMemberTest {
             assertThat(stopped.position().lastIndex()).isEqualTo(last + 4);
             assertThat(stopped.position().members()).extracting(Member::id).containsExactly((long) leader);
             trio.start(survivor, List.of(survivor));
-            Waiting.until(
+            Polling.until(
                     "all of it",
                     () -> trio.replica(leader).applied().contains("acknowledged")
                             && trio.raft(leader).status().isLeader());

@@ -64,10 +64,13 @@ final class Trio implements AutoCloseable {
      * @param disk stores the member's log and vote
      */
     void start(Member self, List<Member> initial, Disk disk) throws IOException {
-        start(self, initial, new RaftPorts(disk, RaftPorts.REAL.transports(), RaftPorts.REAL.timers()));
+        start(
+                self,
+                initial,
+                new RaftEnvironment(disk, RaftEnvironment.REAL.transports(), RaftEnvironment.REAL.timers()));
     }
 
-    void start(Member self, List<Member> initial, RaftPorts ports) throws IOException {
+    void start(Member self, List<Member> initial, RaftEnvironment ports) throws IOException {
         int id = (int) self.id();
         RaftConfig.Builder builder = RaftConfig.builder(directory.resolve("raft" + id), 77, self)
                 .initialMembers(initial)
@@ -104,7 +107,7 @@ final class Trio implements AutoCloseable {
     /** Waits until the given members (by default all three) agree on a leader, and returns its ID. */
     int leader(int... running) {
         int[] ids = running.length == 0 ? new int[] {1, 2, 3} : running;
-        Waiting.until("a leader all know", () -> agreedLeader(ids) != null);
+        Polling.until("a leader all know", () -> agreedLeader(ids) != null);
         Integer leader = agreedLeader(ids);
         return leader == null ? leader(running) : leader;
     }

@@ -35,20 +35,20 @@ class UnfinishedChangesTest {
             int leader = trio.leader();
             addLearner(trio, leader);
 
-            begin(trio, leader, Standing.JOINED);
+            begin(trio, leader, MembershipState.JOINED);
             assertThat(trio.raft(leader).members())
                     .as("while it is out")
                     .anyMatch(member -> member.id() == 4 && member.learner());
 
             int next = handOver(trio, leader);
-            Waiting.until(
+            Polling.until(
                     "a learner again",
                     () -> Objects.requireNonNull(trio.raft(next).member())
                             .membership()
                             .current()
                             .getLearners()
                             .contains(PeerIds.of(4)));
-            Waiting.until(
+            Polling.until(
                     "promoted",
                     () -> !trio.raft(next)
                             .changeMember(
@@ -70,10 +70,10 @@ class UnfinishedChangesTest {
             int leader = trio.leader();
             addLearner(trio, leader);
 
-            begin(trio, leader, Standing.LEAVING);
+            begin(trio, leader, MembershipState.LEAVING);
 
             int next = handOver(trio, leader);
-            Waiting.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
+            Polling.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
             assertThat(trio.raft(next).members()).hasSize(3);
         }
     }
@@ -92,7 +92,7 @@ class UnfinishedChangesTest {
     }
 
     /** Performs all steps of a change except the last: records the member's state and removes the learner. */
-    private static void begin(Trio trio, int leader, Standing standing) throws Exception {
+    private static void begin(Trio trio, int leader, MembershipState standing) throws Exception {
         RaftMember member = Objects.requireNonNull(trio.raft(leader).member());
         PeerId learner = PeerIds.of(4);
         CompletableFuture<Status> said = new CompletableFuture<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class ApplyQueueTest {
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    private final PassedIndex passed = new PassedIndex();
+    private final DispatchedIndex passed = new DispatchedIndex();
     private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
     @Test
@@ -28,7 +28,7 @@ class ApplyQueueTest {
         List<Integer> done = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch slow = new CountDownLatch(1);
         passed.set(4);
-        try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
+        try (ApplyQueue thread = new ApplyQueue(InMemoryMember.THREADS, passed, fatal::set)) {
             thread.await(4, NANOS_MAX);
             thread.add(7, 1, () -> awaitQuietly(slow));
             thread.add(7, 1, () -> done.add(1));
@@ -46,7 +46,7 @@ class ApplyQueueTest {
     @Test
     void addBlocksWhileQueueIsFull() throws Exception {
         CountDownLatch slow = new CountDownLatch(1);
-        try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
+        try (ApplyQueue thread = new ApplyQueue(InMemoryMember.THREADS, passed, fatal::set)) {
             thread.add(1, 60 << 20, () -> awaitQuietly(slow));
             Thread log = new Thread(() -> thread.add(2, 60 << 20, () -> {}));
             log.start();
@@ -65,17 +65,17 @@ class ApplyQueueTest {
     void shutdownUnblocksAddAndDropsQueuedTasks() throws Exception {
         CountDownLatch slow = new CountDownLatch(1);
         List<Integer> done = new ArrayList<>();
-        try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
+        try (ApplyQueue thread = new ApplyQueue(InMemoryMember.THREADS, passed, fatal::set)) {
             thread.add(1, 60 << 20, () -> awaitQuietly(slow));
             Thread log = new Thread(() -> thread.add(2, 60 << 20, () -> done.add(2)));
             log.start();
             while (log.getState() != Thread.State.WAITING) {
                 Thread.sleep(1);
             }
-            thread.leave();
+            thread.beginShutdown();
             log.join();
             passed.set(2);
-            assertThat(thread.done()).isZero();
+            assertThat(thread.appliedIndex()).isZero();
             slow.countDown();
         }
         assertThat(done).isEmpty();
@@ -85,7 +85,7 @@ class ApplyQueueTest {
     void runsNoTaskAfterFailure() throws Exception {
         IllegalStateException failure = new IllegalStateException("broken");
         List<Integer> done = new ArrayList<>();
-        try (ApplyQueue thread = new ApplyQueue(MemberOfGroup.THREADS, passed, fatal::set)) {
+        try (ApplyQueue thread = new ApplyQueue(InMemoryMember.THREADS, passed, fatal::set)) {
             thread.add(1, 1, () -> {
                 throw failure;
             });

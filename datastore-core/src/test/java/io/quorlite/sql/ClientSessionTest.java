@@ -59,16 +59,16 @@ class ClientSessionTest extends SessionContract {
     Path directory;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private @Nullable MemberOfGroup running;
+    private @Nullable InMemoryMember running;
     private @Nullable SessionSource source;
 
     @Override
     protected SessionSource database() throws Exception {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
-        MemberOfGroup member = new MemberOfGroup(group, 1, directory.resolve("1.db"));
+        InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
         running = member;
         try (SqlSession first = member.session()) {
-            MemberOfGroup.awaitLeading(first);
+            InMemoryMember.awaitLeading(first);
         }
         SessionSource opened = new SessionSource() {
             @Override
@@ -329,10 +329,10 @@ class ClientSessionTest extends SessionContract {
             ClientSession left = (ClientSession) session;
             session.begin(Transaction.DEFERRED);
             one(session, sql);
-            left.endIfForgotten(Long.MAX_VALUE);
+            left.abortIfIdle(Long.MAX_VALUE);
             assertThat(column(session, "SELECT 1")).containsExactly(1L);
 
-            left.endIfForgotten(0);
+            left.abortIfIdle(0);
             assertThat(session.inTransaction()).isTrue(); // otherwise the driver would silently begin a new one
             assertThat(session.answers(0)).isTrue();
             fails(Condition.CONFLICT, session::commit);
@@ -340,10 +340,10 @@ class ClientSessionTest extends SessionContract {
             assertThat(column(session, "SELECT a FROM t")).isEmpty();
 
             session.begin(Transaction.DEFERRED);
-            left.endIfForgotten(0);
+            left.abortIfIdle(0);
             session.rollback();
             long cursor = rows(session, LARGE).first().cursor();
-            left.endIfForgotten(0);
+            left.abortIfIdle(0);
             fails(Condition.CURSOR_ENDED, () -> session.fetch(cursor, 1));
         }
     }

@@ -21,11 +21,11 @@ class CorpusTest extends CorpusContract {
     @TempDir
     Path files;
 
-    private GroupInMemory group;
+    private InMemoryCluster group;
 
     @BeforeEach
     void start() throws Exception {
-        group = new GroupInMemory(files);
+        group = new InMemoryCluster(files);
     }
 
     @AfterEach

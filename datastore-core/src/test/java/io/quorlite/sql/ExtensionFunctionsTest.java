@@ -57,7 +57,7 @@ class ExtensionFunctionsTest {
         plain = DriverManager.getConnection("jdbc:sqlite::memory:");
         ((SQLiteConnection) plain).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
         replaced = DriverManager.getConnection("jdbc:sqlite::memory:");
-        functions = SqlFunctions.on(replaced, new Circumstances());
+        functions = SqlFunctions.on(replaced, new DeterministicContext());
     }
 
     @AfterEach

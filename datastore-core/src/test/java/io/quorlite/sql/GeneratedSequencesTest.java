@@ -1,8 +1,8 @@
 package io.quorlite.sql;
 
-import io.quorlite.jdbc.session.BesideSqlite;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.SqliteComparison;
 import io.quorlite.simulation.Simulation;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
@@ -64,11 +64,12 @@ class GeneratedSequencesTest {
 
     /** Runs unclaimed sequences on one cluster until none is left. */
     private static void run(Path directory, AtomicInteger next, int sequences) throws Exception {
-        try (GroupInMemory group = new GroupInMemory(directory)) {
+        try (InMemoryCluster group = new InMemoryCluster(directory)) {
             List<SessionSource> members = group.sources();
             for (int i = next.getAndIncrement(); i < sequences; i = next.getAndIncrement()) {
                 long seed = Seeds.first() + i;
-                try (BesideSqlite both = new BesideSqlite(members.get(0).open(), directory.resolve("plain.db"))) {
+                try (SqliteComparison both =
+                        new SqliteComparison(members.get(0).open(), directory.resolve("plain.db"))) {
                     sequence(seed, both, members);
                 } catch (AssertionError e) {
                     next.set(sequences); // stop the other clusters
@@ -78,10 +79,10 @@ class GeneratedSequencesTest {
         }
     }
 
-    private static void sequence(long seed, BesideSqlite both, List<SessionSource> members) throws Exception {
+    private static void sequence(long seed, SqliteComparison both, List<SessionSource> members) throws Exception {
         SequenceGenerator generator = new SequenceGenerator(new Simulation(seed));
         for (int i = 0; i < STATEMENTS; i++) {
-            SequenceGenerator.Drawn drawn = generator.next();
+            SequenceGenerator.Generated drawn = generator.next();
             both.run(drawn.sql(), drawn.values());
         }
         both.run("COMMIT");

@@ -36,7 +36,7 @@ class IncrementsTest {
 
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
-    private final List<MemberOfGroup> members = new ArrayList<>();
+    private final List<InMemoryMember> members = new ArrayList<>();
 
     @Test
     void noIncrementIsLostOrAppliedTwice() throws Exception {
@@ -44,10 +44,10 @@ class IncrementsTest {
                 .mapToObj(id -> new Member(id, "m" + id, new PeerAddress("127.0.0.1", 0), false))
                 .toList());
         for (long id = 1; id <= 3; id++) {
-            members.add(new MemberOfGroup(group, id, directory.resolve(id + ".db")));
+            members.add(new InMemoryMember(group, id, directory.resolve(id + ".db")));
         }
-        repeated("CREATE TABLE counter(id INTEGER PRIMARY KEY, n INTEGER)");
-        repeated("INSERT INTO counter VALUES (0, 0), (1, 0), (2, 0), (3, 0)");
+        retry("CREATE TABLE counter(id INTEGER PRIMARY KEY, n INTEGER)");
+        retry("INSERT INTO counter VALUES (0, 0), (1, 0), (2, 0), (3, 0)");
 
         ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
         List<Future<?>> running = new ArrayList<>();
@@ -63,12 +63,12 @@ class IncrementsTest {
         }
         clients.shutdown();
 
-        members.forEach(MemberOfGroup::close);
+        members.forEach(InMemoryMember::close);
         for (long id = 1; id <= 3; id++) {
             assertThat(members.get((int) id - 1).fatal()).isNull();
             try (SqlReplica replica =
-                    SqlReplica.open(directory.resolve(id + ".db"), 1, MemberOfGroup.THREADS, MemberOfGroup::fail)) {
-                List<String> sum = Tables.rows(replica.writer(), "SELECT sum(n) FROM counter");
+                    SqlReplica.open(directory.resolve(id + ".db"), 1, InMemoryMember.THREADS, InMemoryMember::fail)) {
+                List<String> sum = TableDump.rows(replica.writer(), "SELECT sum(n) FROM counter");
                 assertThat(Integer.parseInt(sum.get(0)))
                         .isBetween(acknowledged.get(), acknowledged.get() + unknown.get());
             }
@@ -80,7 +80,7 @@ class IncrementsTest {
         for (int i = 0; i < INCREMENTS; i++) {
             long counter = i % COUNTERS;
             try {
-                repeated(session -> increment(session, counter));
+                retry(session -> increment(session, counter));
                 acknowledged.incrementAndGet();
             } catch (SqlFailure e) {
                 assertThat(e.kind()).isEqualTo(SqlFailure.Kind.OUTCOME_UNKNOWN);
@@ -101,12 +101,12 @@ class IncrementsTest {
         void on(SqlSession session) throws SqlFailure;
     }
 
-    private void repeated(String sql) throws SqlFailure {
-        repeated(session -> SqlSessionTest.run(session, sql));
+    private void retry(String sql) throws SqlFailure {
+        retry(session -> SqlSessionTest.run(session, sql));
     }
 
     /** Retries an attempt on each member in turn, until it succeeds on the leader. */
-    private void repeated(Attempt attempt) throws SqlFailure {
+    private void retry(Attempt attempt) throws SqlFailure {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             try (SqlSession session = members.get(i % members.size()).session()) {
                 attempt.on(session);

@@ -3,7 +3,7 @@ package io.quorlite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.sql.SqlFailure.Kind;
 import io.quorlite.testing.RealTime;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that transactions stay atomic under cancellation, leader changes, full disks and constraint failures. */
 @RealTime
 @SafetyVerdict
-class LeaderTransactionsTest extends LeaderInTest {
+class LeaderTransactionsTest extends LeaderTestBase {
     private static final String ENDLESS_INSERT =
             "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n";
 
@@ -30,7 +30,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void transactionCancelledDuringReplayStaysAtomic() throws Exception {
         write("CREATE TABLE n AS SELECT 1 AS n");
-        Turn thinker = turn();
+        ScheduledTransaction thinker = newTransaction();
         run(thinker, "INSERT INTO t(b) VALUES ('first')");
         run(
                 thinker,
@@ -50,7 +50,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void stepDownDuringReplayCausesConflict() throws Exception {
         write("CREATE TABLE n AS SELECT 1 AS n");
-        Turn thinker = turn();
+        ScheduledTransaction thinker = newTransaction();
         run(thinker, "INSERT INTO t(b) VALUES ('first')");
         run(
                 thinker,
@@ -61,9 +61,9 @@ class LeaderTransactionsTest extends LeaderInTest {
         replica.database().writer().addUpdateListener((type, database, table, row) -> repeating.countDown());
         Future<String> repeated = clients.submit(() -> run(thinker, "SELECT 1"));
         repeating.await();
-        turns.close();
+        scheduler.close();
         assertThatThrownBy(repeated::get).cause().satisfies(kind(Kind.CONFLICT));
-        turns.open(2);
+        scheduler.open(2);
         write("INSERT INTO t(b) VALUES ('next')");
         assertThat(rows("SELECT b FROM t")).containsExactly("next");
     }
@@ -75,20 +75,20 @@ class LeaderTransactionsTest extends LeaderInTest {
         AtomicInteger looks = new AtomicInteger();
         transactions = new LeaderTransactions(
                 replica,
-                turns,
+                scheduler,
                 () -> 0,
                 () -> {
                     if (looks.incrementAndGet() == 1) {
                         return null; // the check before the statement starts
                     }
-                    closing.add(clients.submit(turns::close));
-                    while (!replica.writer().isUnwanted()) {
+                    closing.add(clients.submit(scheduler::close));
+                    while (!replica.writer().isDiscarding()) {
                         Thread.onSpinWait();
                     }
-                    return new WriteRefusal("the disk is full", false);
+                    return new WriteRejection("the disk is full", false);
                 },
                 failures::add);
-        assertThatThrownBy(() -> single(ENDLESS_INSERT)).satisfies(kind(Kind.CONFLICT));
+        assertThatThrownBy(() -> autoCommit(ENDLESS_INSERT)).satisfies(kind(Kind.CONFLICT));
         closing.get(0).get();
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
@@ -96,18 +96,18 @@ class LeaderTransactionsTest extends LeaderInTest {
     /** After SQLite has rolled back on its own, each further statement would be autocommitted on this member only. */
     @Test
     void replayStopsAtFailureWhileGroupIsBeingDiscarded() throws Exception {
-        Transcript transcript = new Transcript(7, new Memory(0, 0));
-        OwnTransaction before = replica.begin(0).begin(7, transcript.memory());
+        TransactionTranscript transcript = new TransactionTranscript(7, new SessionState(0, 0));
+        LeaderTransaction before = replica.begin(0).begin(7, transcript.memory());
         transcript.ask(before, "INSERT INTO t(b) VALUES (zeroblob(100000))", List.of(), 0);
         transcript.ask(before, "INSERT INTO t(b) VALUES ('stray')", List.of(), 0);
         replica.undo();
-        OwnTransaction again = replica.begin(0).begin(7, transcript.memory());
+        LeaderTransaction again = replica.begin(0).begin(7, transcript.memory());
         try (Statement limit = replica.database().writer().createStatement()) {
             limit.execute("PRAGMA max_page_count = 1"); // simulates a full disk
         }
-        replica.writer().setUnwanted(true);
-        assertThatThrownBy(() -> transcript.repeat(again)).satisfies(kind(Kind.CANCELLED));
-        replica.writer().setUnwanted(false);
+        replica.writer().setDiscarding(true);
+        assertThatThrownBy(() -> transcript.replay(again)).satisfies(kind(Kind.CANCELLED));
+        replica.writer().setDiscarding(false);
         replica.undo();
         assertThat(rows("SELECT b FROM t")).isEmpty();
     }
@@ -115,12 +115,12 @@ class LeaderTransactionsTest extends LeaderInTest {
     /** A statement after an {@code OR ROLLBACK} failure must not run, or it would take effect on this member only. */
     @Test
     void constraintRollbackDuringReplayLeavesNoChanges() throws Exception {
-        Turn thinker = turn();
+        ScheduledTransaction thinker = newTransaction();
         run(thinker, "INSERT OR ROLLBACK INTO t(b) VALUES ('x')");
         run(thinker, "INSERT INTO t(b) VALUES ('stray')");
-        Future<?> others = clients.submit(() -> single("INSERT INTO t(b) VALUES ('x')"));
+        Future<?> others = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
         Proposed before = log.take();
-        Future<?> first = clients.submit(() -> single("INSERT INTO t(b) VALUES ('y')"));
+        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('y')"));
         awaitWaiting(1);
         Future<?> repeated = clients.submit(() -> run(thinker, "SELECT 1"));
         awaitWaiting(2);
@@ -130,12 +130,12 @@ class LeaderTransactionsTest extends LeaderInTest {
         commit(log.take());
         first.get();
         assertThat(rows("SELECT b FROM t")).containsExactly("x", "y");
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 
     @Test
     void cancelledStatementKeepsTransactionOpen() throws Exception {
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('kept')");
         cancelled(
                 () -> run(turn, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"),
@@ -147,9 +147,9 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void fullDiskRejectsGrowthButAcceptsDeletes() throws Exception {
         write("INSERT INTO t(b) VALUES (1), (2)");
-        refusal = new WriteRefusal("the disk is full", false);
-        assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (3)")).hasMessage("the disk is full");
-        Turn turn = turn();
+        refusal = new WriteRejection("the disk is full", false);
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (3)")).hasMessage("the disk is full");
+        ScheduledTransaction turn = newTransaction();
         assertThatThrownBy(() -> run(turn, "UPDATE t SET b = 3")).hasMessage("the disk is full");
         run(turn, "DELETE FROM t WHERE b = 1");
         commitNext(() -> transactions.commit(turn));
@@ -162,11 +162,11 @@ class LeaderTransactionsTest extends LeaderInTest {
         replica.writer().limitStatements(TimeUnit.SECONDS.toNanos(30));
         transactions = new LeaderTransactions(
                 replica,
-                turns,
+                scheduler,
                 () -> 0,
-                () -> looks.incrementAndGet() < 5 ? null : new WriteRefusal("the disk is full", false),
-                MemberOfGroup::fail);
-        Turn turn = turn();
+                () -> looks.incrementAndGet() < 5 ? null : new WriteRejection("the disk is full", false),
+                InMemoryMember::fail);
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('kept')");
 
         assertThatThrownBy(() -> run(turn, ENDLESS_INSERT)).hasMessage("the disk is full");
@@ -187,7 +187,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void deferredConstraintViolationFailsOnlyItsTransaction() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('mine')");
         run(turn, "PRAGMA defer_foreign_keys = ON");
         run(turn, "INSERT INTO c VALUES (99)");
@@ -207,11 +207,11 @@ class LeaderTransactionsTest extends LeaderInTest {
         write("CREATE TABLE c(t REFERENCES t)");
         write("INSERT INTO t VALUES (1, 1)");
         write("INSERT INTO c VALUES (1)");
-        Future<?> held = clients.submit(() -> single("INSERT INTO t VALUES (2, 2)"));
+        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t VALUES (2, 2)"));
         Proposed before = log.take();
-        Future<?> first = clients.submit(() -> single("INSERT INTO t VALUES (3, 3)"));
+        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t VALUES (3, 3)"));
         awaitWaiting(1);
-        Turn deferring = turn();
+        ScheduledTransaction deferring = newTransaction();
         Future<?> defers = clients.submit(() -> {
             run(deferring, "PRAGMA defer_foreign_keys = ON");
             run(deferring, "DELETE FROM t WHERE a = 1");
@@ -220,7 +220,7 @@ class LeaderTransactionsTest extends LeaderInTest {
             return null;
         });
         awaitWaiting(2);
-        Future<?> deletes = clients.submit(() -> single("DELETE FROM t WHERE a = 1"));
+        Future<?> deletes = clients.submit(() -> autoCommit("DELETE FROM t WHERE a = 1"));
         awaitWaiting(3);
 
         commit(before);
@@ -231,19 +231,19 @@ class LeaderTransactionsTest extends LeaderInTest {
         commit(log.take());
         defers.get();
         assertThat(rows("SELECT a FROM t")).containsExactly("2", "3");
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 
     @Test
     void describingDeferForeignKeysHasNoEffect() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t VALUES (1, 1)");
         assertThat(transactions.describe(turn, "PRAGMA defer_foreign_keys = ON"))
                 .isEqualTo(new Description(0, List.of()));
         assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
         commitNext(() -> transactions.commit(turn));
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 
     /**
@@ -252,7 +252,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     @Test
     void rejectionAfterDeferForeignKeysPreservesEarlierResults() throws Exception {
         write("CREATE TABLE c(t REFERENCES t)");
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
         run(turn, "PRAGMA defer_foreign_keys = ON");
         run(turn, "INSERT INTO c VALUES (1)");
@@ -261,13 +261,13 @@ class LeaderTransactionsTest extends LeaderInTest {
         run(turn, "INSERT INTO t VALUES (1, 1)");
         commitNext(() -> transactions.commit(turn));
         assertThat(rows("SELECT t FROM c")).containsExactly("1");
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 
     @Test
     void insertOrRollbackDiscardsWholeTransaction() throws Exception {
         write("INSERT INTO t(b) VALUES (1)");
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES (2)");
         assertThatThrownBy(() -> run(turn, "INSERT OR ROLLBACK INTO t(b) VALUES (1)"))
                 .hasMessage("UNIQUE constraint failed: t.b");
@@ -283,17 +283,17 @@ class LeaderTransactionsTest extends LeaderInTest {
     void outOfMemoryErrorStopsAllWrites() throws Exception {
         transactions = new LeaderTransactions(
                 replica,
-                turns,
+                scheduler,
                 () -> 0,
                 () -> {
                     throw new OutOfMemoryError("made by a test");
                 },
                 failures::add);
-        assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.UNAVAILABLE));
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.UNAVAILABLE));
         assertThat(failures).hasOnlyElementsOfType(OutOfMemoryError.class).hasSize(1);
         failures.clear();
-        assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
-        turns.close(); // must be able to take the write connection
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
+        scheduler.close(); // must be able to take the write connection
         assertThat(log).isEmpty();
     }
 
@@ -321,7 +321,7 @@ class LeaderTransactionsTest extends LeaderInTest {
     void deposedLeaderReportsConflictInsteadOfStaleResult(String texts) throws Exception {
         ReadBarrier barrier = () -> {
             try {
-                turns.meet(others("CREATE TABLE u(x)"), ++index, 2);
+                scheduler.applyCommitted(foreignCommitGroup("CREATE TABLE u(x)"), ++index, 2);
             } catch (Exception e) {
                 throw new AssertionError(e);
             }
@@ -359,9 +359,9 @@ class LeaderTransactionsTest extends LeaderInTest {
     /** A replay after other inserts would produce a different rowid, and so a conflict. */
     @Test
     void returningRowidRaisesIdleLimit() throws Exception {
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES (3)");
-        assertThat(turn.thinkingNanosMax).isGreaterThanOrEqualTo(Turn.THINKING_LONGER_NANOS);
+        assertThat(turn.idleLimitNanos).isGreaterThanOrEqualTo(ScheduledTransaction.LONG_IDLE_NANOS);
         transactions.rollback(turn);
     }
 }

@@ -29,18 +29,18 @@ class OpenSessionsTest {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         Queue<Runnable> tasks = new ArrayDeque<>();
-        try (MemberOfGroup member = new MemberOfGroup(group, 1, directory.resolve("1.db"));
+        try (InMemoryMember member = new InMemoryMember(group, 1, directory.resolve("1.db"));
                 SqlSession session = member.session();
-                OpenSessions sessions = new OpenSessions(tasks::add, MemberOfGroup::fail);
+                OpenSessions sessions = new OpenSessions(tasks::add, InMemoryMember::fail);
                 ClientSession client = ClientSession.open(barrier -> session, () -> {}, timer, sessions)) {
-            sessions.look(0);
+            sessions.expireIdle(0);
             assertThat(tasks).as("nothing to end").isEmpty();
 
             client.begin(Transaction.DEFERRED);
-            sessions.look(Long.MAX_VALUE);
+            sessions.expireIdle(Long.MAX_VALUE);
             assertThat(tasks).as("not forgotten yet").isEmpty();
-            sessions.look(0);
-            sessions.look(0);
+            sessions.expireIdle(0);
+            sessions.expireIdle(0);
             assertThat(session.inTransaction()).isTrue();
             assertThat(tasks).hasSize(1);
             tasks.remove().run();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SequenceGenerator {
     /** One statement with its parameters. */
-    record Drawn(String sql, @Nullable Object... values) {}
+    record Generated(String sql, @Nullable Object... values) {}
 
     private record Table(String name, List<String> columns) {}
 
@@ -78,12 +78,12 @@ final class SequenceGenerator {
     }
 
     /** Returns the statement with a random value for each parameter. */
-    private Drawn drawn(String sql) {
-        return new Drawn(
+    private Generated withValues(String sql) {
+        return new Generated(
                 sql, sql.chars().filter(c -> c == '?').mapToObj(c -> value()).toArray());
     }
 
-    Drawn next() {
+    Generated next() {
         if (tables.size() < 2) {
             return createTable();
         }
@@ -91,28 +91,28 @@ final class SequenceGenerator {
         return switch ((int) random.between(0, 29)) {
             case 0 -> createTable();
             case 1 ->
-                drawn("CREATE" + (random.chance(0.3) ? " UNIQUE" : "") + " INDEX i" + names++ + " ON " + table.name
+                withValues("CREATE" + (random.chance(0.3) ? " UNIQUE" : "") + " INDEX i" + names++ + " ON " + table.name
                         + "(" + of(TERMS, table).replace("?", "1") + ")"
                         + (random.chance(0.3) ? " WHERE " + one(table.columns) + " > 1" : ""));
             case 2 ->
-                drawn("CREATE VIEW v" + names++ + " AS SELECT "
+                withValues("CREATE VIEW v" + names++ + " AS SELECT "
                         + of(TERMS, table).replace("?", "2") + " AS x FROM " + table.name);
             case 3 -> trigger(table);
             case 4 -> alter(table);
-            case 5 -> drawn(one(List.of("BEGIN", "BEGIN IMMEDIATE", "SAVEPOINT s")));
-            case 6, 7 -> drawn(one(List.of("COMMIT", "ROLLBACK", "RELEASE s", "ROLLBACK TO s")));
-            case 8, 9 -> drawn("DELETE FROM " + table.name + " WHERE " + of(CONDITIONS, table) + returning(table));
+            case 5 -> withValues(one(List.of("BEGIN", "BEGIN IMMEDIATE", "SAVEPOINT s")));
+            case 6, 7 -> withValues(one(List.of("COMMIT", "ROLLBACK", "RELEASE s", "ROLLBACK TO s")));
+            case 8, 9 -> withValues("DELETE FROM " + table.name + " WHERE " + of(CONDITIONS, table) + returning(table));
             case 10, 11, 12 ->
-                drawn("UPDATE" + one(OR) + " " + table.name + " SET " + one(table.columns) + " = " + of(TERMS, table)
-                        + " WHERE " + of(CONDITIONS, table) + returning(table));
-            case 13 -> drawn("INSERT" + one(OR) + " INTO " + table.name + " SELECT * FROM " + one(tables).name);
+                withValues("UPDATE" + one(OR) + " " + table.name + " SET " + one(table.columns) + " = "
+                        + of(TERMS, table) + " WHERE " + of(CONDITIONS, table) + returning(table));
+            case 13 -> withValues("INSERT" + one(OR) + " INTO " + table.name + " SELECT * FROM " + one(tables).name);
             case 14 -> upsert(table);
             case 15, 16, 17 -> query(table);
             default -> insert(table);
         };
     }
 
-    private Drawn createTable() {
+    private Generated createTable() {
         int count = (int) random.between(1, COLUMNS_MAX);
         Table table = new Table(
                 "t" + names++, IntStream.range(0, count).mapToObj(i -> "c" + i).toList());
@@ -123,14 +123,15 @@ final class SequenceGenerator {
                         : "c" + i + one(TYPES) + one(RULES).replace("%s", "c" + i))
                 .collect(Collectors.joining(", "));
         tables.add(table);
-        return drawn("CREATE TABLE " + table.name + "(" + columns + ")");
+        return withValues("CREATE TABLE " + table.name + "(" + columns + ")");
     }
 
-    private Drawn trigger(Table table) {
+    private Generated trigger(Table table) {
         Table other = one(tables);
         String event = one(List.of("INSERT", "UPDATE", "DELETE"));
         String row = event.equals("DELETE") ? "old." : "new.";
-        return drawn("CREATE TRIGGER g" + names++ + one(List.of(" AFTER ", " BEFORE ")) + event + " ON " + table.name
+        return withValues("CREATE TRIGGER g" + names++ + one(List.of(" AFTER ", " BEFORE ")) + event + " ON "
+                + table.name
                 + " BEGIN UPDATE " + other.name + " SET " + one(other.columns) + " = " + row + one(table.columns)
                 + " WHERE "
                 + one(other.columns) + " = 3; INSERT OR IGNORE INTO " + other.name + "(" + one(other.columns)
@@ -138,9 +139,9 @@ final class SequenceGenerator {
                 + row + one(table.columns) + "); END");
     }
 
-    private Drawn alter(Table table) {
+    private Generated alter(Table table) {
         String column = one(table.columns);
-        return drawn("ALTER TABLE " + table.name
+        return withValues("ALTER TABLE " + table.name
                 + switch ((int) random.between(0, 2)) {
                     case 0 -> " ADD COLUMN n" + names++ + " DEFAULT 5";
                     case 1 -> " RENAME COLUMN " + column + " TO r" + names++;
@@ -148,35 +149,35 @@ final class SequenceGenerator {
                 });
     }
 
-    private Drawn insert(Table table) {
+    private Generated insert(Table table) {
         String row = table.columns.stream().map(column -> "?").collect(Collectors.joining(", ", "(", ")"));
-        return drawn("INSERT" + one(OR) + " INTO " + table.name + "(" + String.join(", ", table.columns) + ") VALUES "
-                + row + (random.chance(0.3) ? ", " + row : "") + returning(table));
+        return withValues("INSERT" + one(OR) + " INTO " + table.name + "(" + String.join(", ", table.columns)
+                + ") VALUES " + row + (random.chance(0.3) ? ", " + row : "") + returning(table));
     }
 
-    private Drawn upsert(Table table) {
+    private Generated upsert(Table table) {
         String column = one(table.columns);
-        return drawn("INSERT INTO " + table.name + "(" + column + ") VALUES (?) ON CONFLICT DO UPDATE SET " + column
-                + " = excluded." + column + " || '+'");
+        return withValues("INSERT INTO " + table.name + "(" + column + ") VALUES (?) ON CONFLICT DO UPDATE SET "
+                + column + " = excluded." + column + " || '+'");
     }
 
     private String returning(Table table) {
         return random.chance(0.2) ? " RETURNING " + of(TERMS, table).replace("?", "1") + ", *" : "";
     }
 
-    private Drawn query(Table table) {
+    private Generated query(Table table) {
         Table other = one(tables);
         return switch ((int) random.between(0, 3)) {
             case 0 ->
-                drawn("SELECT count(*), sum(" + one(table.columns) + "), max(" + one(table.columns) + ") FROM "
+                withValues("SELECT count(*), sum(" + one(table.columns) + "), max(" + one(table.columns) + ") FROM "
                         + table.name + " GROUP BY " + one(table.columns) + " ORDER BY 1, 2, 3");
             case 1 ->
-                drawn("SELECT a.*, b." + one(other.columns) + " FROM " + table.name + " a LEFT JOIN " + other.name
+                withValues("SELECT a.*, b." + one(other.columns) + " FROM " + table.name + " a LEFT JOIN " + other.name
                         + " b ON a." + one(table.columns) + " = b." + one(other.columns));
             case 2 ->
-                drawn("SELECT * FROM " + table.name + " WHERE " + of(CONDITIONS, table) + " ORDER BY "
+                withValues("SELECT * FROM " + table.name + " WHERE " + of(CONDITIONS, table) + " ORDER BY "
                         + one(table.columns) + " LIMIT 5");
-            default -> drawn("SELECT name, sql FROM sqlite_schema");
+            default -> withValues("SELECT name, sql FROM sqlite_schema");
         };
     }
 }

@@ -34,16 +34,16 @@ class SessionMemoryTest {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final SessionMemory memory = new SessionMemory(1 << 20);
-    private MemberOfGroup member;
+    private InMemoryMember member;
     private Session first;
     private Session second;
 
     @BeforeEach
     void open() throws Exception {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
-        member = new MemberOfGroup(group, 1, directory.resolve("1.db"));
+        member = new InMemoryMember(group, 1, directory.resolve("1.db"));
         try (SqlSession session = member.session()) {
-            MemberOfGroup.awaitLeading(session);
+            InMemoryMember.awaitLeading(session);
         }
         member.limitSessions(memory);
         first = member.client(timer);

@@ -1,9 +1,9 @@
 package io.quorlite.sql;
 
 import io.quorlite.command.CommandCodec;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.Proposal;
-import io.quorlite.command.SqlRound;
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.command.SqlValue;
 import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.DatabaseCopy;
@@ -14,8 +14,8 @@ import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.memory.MemoryGroup;
 import io.quorlite.replication.memory.MemoryReplication;
 import io.quorlite.simulation.Simulation;
-import io.quorlite.sql.SqlReplica.Met;
-import io.quorlite.sql.StatementGenerator.Drawn;
+import io.quorlite.sql.SqlReplica.ApplyResult;
+import io.quorlite.sql.StatementGenerator.Generated;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -36,11 +36,11 @@ final class SimulatedSqlMember implements Replica {
     private final Simulation random;
     private final StatementGenerator statements;
     private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
-    private final Map<Met, Integer> met = new EnumMap<>(Met.class);
+    private final Map<ApplyResult, Integer> applyResults = new EnumMap<>(ApplyResult.class);
     private SqlReplica replica;
     private MemoryReplication log;
     private boolean waiting; // for its commit group to be applied from the log
-    private Memory memory = new Memory(0, 0);
+    private SessionState memory = new SessionState(0, 0);
     private @Nullable Throwable fatal;
 
     SimulatedSqlMember(MemoryGroup group, long id, Path file, Simulation random) throws IOException {
@@ -49,7 +49,7 @@ final class SimulatedSqlMember implements Replica {
         this.file = file;
         this.random = random;
         this.statements = new StatementGenerator(random);
-        replica = SqlReplica.open(file, 1, MemberOfGroup.THREADS, MemberOfGroup::fail);
+        replica = SqlReplica.open(file, 1, InMemoryMember.THREADS, InMemoryMember::fail);
         log = group.member(id, mailbox::add);
         log.start(this);
     }
@@ -63,8 +63,8 @@ final class SimulatedSqlMember implements Replica {
     }
 
     /** Returns the number of commit groups applied on this member, by result. */
-    Map<Met, Integer> met() {
-        return met;
+    Map<ApplyResult, Integer> applyResults() {
+        return applyResults;
     }
 
     /** Returns the fatal error that stopped this member, or null if there was none. */
@@ -72,9 +72,9 @@ final class SimulatedSqlMember implements Replica {
         return fatal;
     }
 
-    void makeSchema(Function<SqlRound, byte[]> entry) throws SqlFailure, SQLException {
-        OwnRound round = replica.begin(0);
-        OwnTransaction transaction = round.begin(random.random().nextLong(), memory);
+    void makeSchema(Function<CommitGroup, byte[]> entry) throws SqlFailure, SQLException {
+        OpenCommitGroup round = replica.begin(0);
+        LeaderTransaction transaction = round.begin(random.random().nextLong(), memory);
         for (String sql : StatementGenerator.SCHEMA) {
             transaction.execute(replica.writer().traits(sql), List.of(), 0, 0);
         }
@@ -83,16 +83,16 @@ final class SimulatedSqlMember implements Replica {
     }
 
     /** Runs a few random transactions, and usually proposes them as a commit group. */
-    void makeRound(Function<SqlRound, byte[]> entry) throws SQLException {
+    void buildGroup(Function<CommitGroup, byte[]> entry) throws SQLException {
         if (waiting) {
             return;
         }
         long now = 1_790_000_000_000L + random.random().nextInt(1_000_000_000);
-        OwnRound round = replica.begin(now);
+        OpenCommitGroup round = replica.begin(now);
         for (long i = random.between(1, 4); i > 0; i--) {
             makeTransaction(round, now);
             if (random.chance(0.1)) {
-                round.repeat();
+                round.rebuild();
             }
         }
         if (round.size() == 0 || random.chance(0.1)) {
@@ -102,24 +102,24 @@ final class SimulatedSqlMember implements Replica {
         }
     }
 
-    private void makeTransaction(OwnRound round, long now) throws SQLException {
-        OwnTransaction transaction = round.begin(random.random().nextLong(), memory);
-        for (long i = random.between(1, 5); i > 0 && !transaction.isOver(); i--) {
+    private void makeTransaction(OpenCommitGroup round, long now) throws SQLException {
+        LeaderTransaction transaction = round.begin(random.random().nextLong(), memory);
+        for (long i = random.between(1, 5); i > 0 && !transaction.isRolledBack(); i--) {
             if (random.chance(0.3)) {
                 run(transaction, statements.query(), now);
             } else if (random.chance(0.1)) {
-                for (Drawn each : statements.savepoint()) {
+                for (Generated each : statements.savepoint()) {
                     run(transaction, each, now);
                 }
             } else {
                 run(transaction, statements.change(), now + i);
             }
             if (random.chance(0.03)) {
-                round.repeat();
+                round.rebuild();
             }
         }
         memory = transaction.memory();
-        if (transaction.isOver() || random.chance(0.2)) {
+        if (transaction.isRolledBack() || random.chance(0.2)) {
             round.abandon();
         } else {
             try {
@@ -131,8 +131,8 @@ final class SimulatedSqlMember implements Replica {
         }
     }
 
-    private void run(OwnTransaction transaction, Drawn drawn, long now) {
-        if (transaction.isOver()) {
+    private void run(LeaderTransaction transaction, Generated drawn, long now) {
+        if (transaction.isRolledBack()) {
             return;
         }
         try {
@@ -148,8 +148,8 @@ final class SimulatedSqlMember implements Replica {
         }
     }
 
-    private void propose(Function<SqlRound, byte[]> entry) {
-        SqlRound round = replica.seal();
+    private void propose(Function<CommitGroup, byte[]> entry) {
+        CommitGroup round = replica.seal();
         waiting = true;
         log.propose(entry.apply(round), new ProposalListener() {
             @Override
@@ -157,7 +157,7 @@ final class SimulatedSqlMember implements Replica {
 
             @Override
             public void refused(ReplicationException reason) {
-                loseRound();
+                discardGroup();
             }
 
             @Override
@@ -166,13 +166,13 @@ final class SimulatedSqlMember implements Replica {
     }
 
     /** Rolls back this member's commit group, although it may already be in the log. */
-    void loseRound() {
+    void discardGroup() {
         waiting = false;
         replica.undo();
     }
 
     /** Applies all pending log entries. */
-    void follow() {
+    void catchUp() {
         while (!mailbox.isEmpty()) {
             mailbox.remove().run();
         }
@@ -187,8 +187,8 @@ final class SimulatedSqlMember implements Replica {
         stop();
         mailbox.clear();
         waiting = false;
-        memory = new Memory(0, 0);
-        replica = SqlReplica.open(file, 1, MemberOfGroup.THREADS, MemberOfGroup::fail);
+        memory = new SessionState(0, 0);
+        replica = SqlReplica.open(file, 1, InMemoryMember.THREADS, InMemoryMember::fail);
         log = group.member(id, mailbox::add);
         log.start(this);
     }
@@ -199,9 +199,10 @@ final class SimulatedSqlMember implements Replica {
             for (Proposal proposal :
                     entry.data().length == 0 ? List.<Proposal>of() : CommandCodec.decode(entry.data())) {
                 try {
-                    Met how = replica.meet((SqlRound) proposal.command(), entry.index(), entry.term());
-                    met.merge(how, 1, Integer::sum);
-                    waiting &= how == Met.STALE;
+                    ApplyResult how =
+                            replica.applyCommitted((CommitGroup) proposal.command(), entry.index(), entry.term());
+                    applyResults.merge(how, 1, Integer::sum);
+                    waiting &= how == ApplyResult.STALE;
                 } catch (DivergedException e) {
                     throw new AssertionError("member " + id, e);
                 }

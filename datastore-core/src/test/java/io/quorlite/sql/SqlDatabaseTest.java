@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.command.SqlRound;
-import io.quorlite.sql.SqlDatabase.Surroundings;
+import io.quorlite.command.CommitGroup;
+import io.quorlite.sql.SqlDatabase.Environment;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseFiles;
 import io.quorlite.testing.Full;
@@ -44,8 +44,8 @@ class SqlDatabaseTest {
     @TempDir
     Path directory;
 
-    private final List<SqlRound> log = new ArrayList<>();
-    private final Map<SqlDatabase, PassedIndex> logs = new IdentityHashMap<>();
+    private final List<CommitGroup> log = new ArrayList<>();
+    private final Map<SqlDatabase, DispatchedIndex> logs = new IdentityHashMap<>();
     private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
     private SqlDatabase database;
     private SqlSession session;
@@ -55,32 +55,32 @@ class SqlDatabaseTest {
         database = open("leader.db", this::commit);
         database.leadershipGained(1);
         session = database.session(() -> database.awaitApplied(log.size()));
-        MemberOfGroup.awaitLeading(session);
+        InMemoryMember.awaitLeading(session);
         run("CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
     }
 
-    private SqlDatabase open(String file, RoundLog rounds) {
+    private SqlDatabase open(String file, CommitGroupLog rounds) {
         return open(file, rounds, TimeUnit.SECONDS.toNanos(30));
     }
 
-    private SqlDatabase open(String file, RoundLog rounds, long statementNanosMax) {
-        return open(file, rounds, statementNanosMax, LogRoom.ENDLESS);
+    private SqlDatabase open(String file, CommitGroupLog rounds, long statementNanosMax) {
+        return open(file, rounds, statementNanosMax, ApplySpace.UNLIMITED);
     }
 
-    private SqlDatabase open(String file, RoundLog rounds, long statementNanosMax, LogRoom room) {
-        PassedIndex passed = new PassedIndex();
+    private SqlDatabase open(String file, CommitGroupLog rounds, long statementNanosMax, ApplySpace room) {
+        DispatchedIndex passed = new DispatchedIndex();
         SqlDatabase opened = new SqlDatabase(
                 directory.resolve(file),
                 1,
                 passed,
-                new Surroundings(
+                new Environment(
                         rounds,
                         TimeUnit.SECONDS.toNanos(30),
                         statementNanosMax,
                         () -> 0,
                         System::nanoTime,
                         () -> null,
-                        MemberOfGroup.THREADS,
+                        InMemoryMember.THREADS,
                         fatal::set,
                         room),
                 new SqlQuota(List.of()));
@@ -88,7 +88,7 @@ class SqlDatabaseTest {
         return opened;
     }
 
-    private void commit(SqlRound round, long term, Runnable lost) {
+    private void commit(CommitGroup round, long term, Runnable lost) {
         log.add(round);
         apply(database, log.size());
     }
@@ -125,12 +125,12 @@ class SqlDatabaseTest {
                     Files.createDirectory(directory.resolve("crash-" + kept)).resolve("leader.db");
             Files.write(crashed, durable);
             Files.write(DatabaseFiles.sibling(crashed, "-wal"), Arrays.copyOf(wal, kept));
-            try (SqlReplica after = SqlReplica.open(crashed, 1, MemberOfGroup.THREADS, fatal::set)) {
+            try (SqlReplica after = SqlReplica.open(crashed, 1, InMemoryMember.THREADS, fatal::set)) {
                 assertThat(after.position().appliedIndex()).isBetween(21L, 26L);
                 for (int i = 1; i <= log.size(); i++) {
-                    after.meet(log.get(i - 1), i, 1); // replay the log from its start
+                    after.applyCommitted(log.get(i - 1), i, 1); // replay the log from its start
                 }
-                assertThat(Tables.rows(after.writer(), "SELECT count(*) FROM t"))
+                assertThat(TableDump.rows(after.writer(), "SELECT count(*) FROM t"))
                         .containsExactly("25");
             }
         }
@@ -165,7 +165,7 @@ class SqlDatabaseTest {
         SqlDatabase used = open("used.db", (round, term, lost) -> {});
         used.leadershipGained(1);
         SqlSession writing = used.session(() -> {});
-        MemberOfGroup.awaitLeading(writing);
+        InMemoryMember.awaitLeading(writing);
         writing.begin(true);
         SqlSession reading = used.session(() -> {});
         Thread endless = new Thread(() -> assertThatThrownBy(() -> SqlSessionTest.run(
@@ -189,9 +189,9 @@ class SqlDatabaseTest {
 
     @Test
     void divergedReplicaStopsServing() throws Exception {
-        try (SqlReplica other = SqlReplica.open(directory.resolve("other.db"), 1, MemberOfGroup.THREADS, fatal::set)) {
-            other.meet(log.get(0), 1, 1);
-            other.writer().run("INSERT INTO t(b) VALUES ('from nowhere')", List.of(), Answers.UNREAD);
+        try (SqlReplica other = SqlReplica.open(directory.resolve("other.db"), 1, InMemoryMember.THREADS, fatal::set)) {
+            other.applyCommitted(log.get(0), 1, 1);
+            other.writer().run("INSERT INTO t(b) VALUES ('from nowhere')", List.of(), RowSink.DISCARD);
         }
         run("INSERT INTO t(b) VALUES ('a')");
         run("UPDATE t SET b = 'b'");
@@ -200,7 +200,7 @@ class SqlDatabaseTest {
             apply(other, 3);
             assertThatThrownBy(() -> other.awaitApplied(3))
                     .hasMessage("the database is currently unavailable on this member");
-            assertThat(other.needsCopy()).isTrue();
+            assertThat(other.needsSnapshot()).isTrue();
         }
     }
 
@@ -208,7 +208,7 @@ class SqlDatabaseTest {
     @Test
     void corruptDatabaseRejectsWrites() throws Exception {
         int rounds = log.size();
-        database.damaged(new CorruptDatabaseException("made by a test"));
+        database.markCorrupt(new CorruptDatabaseException("made by a test"));
         String refusal = "this member's replica of the database is corrupt, incomplete or diverged,"
                 + " and is waiting for a snapshot; retry on another member";
         assertThatThrownBy(() -> run("INSERT INTO t(b) VALUES (1)")).hasMessage(refusal);
@@ -224,14 +224,14 @@ class SqlDatabaseTest {
         run(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         CountDownLatch running = new CountDownLatch(1);
-        LogRoom room = new LogRoom() {
+        ApplySpace room = new ApplySpace() {
             @Override
             public long freeBytes() {
                 return Long.MAX_VALUE;
             }
 
             @Override
-            public boolean isSpent() {
+            public boolean isExhausted() {
                 running.countDown();
                 return false;
             }
@@ -244,7 +244,7 @@ class SqlDatabaseTest {
         running.await();
         follower.close();
         try (SqlDatabase again = open("follower.db", (round, term, lost) -> lost.run())) {
-            again.look();
+            again.loadPosition();
             assertThat(again.position().sequence()).isEqualTo(1);
             apply(again, 2);
             again.awaitApplied(2);
@@ -260,14 +260,14 @@ class SqlDatabaseTest {
         run(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         AtomicInteger looks = new AtomicInteger();
-        LogRoom room = new LogRoom() {
+        ApplySpace room = new ApplySpace() {
             @Override
             public long freeBytes() {
                 return 50L << 30;
             }
 
             @Override
-            public boolean isSpent() {
+            public boolean isExhausted() {
                 return looks.incrementAndGet() > 3;
             }
         };
@@ -276,13 +276,13 @@ class SqlDatabaseTest {
             apply(follower, 1);
             follower.awaitApplied(1);
             apply(follower, 2);
-            while (!follower.lacksRoom()) {
+            while (!follower.isPaused()) {
                 Thread.sleep(1);
             }
-            assertThat(follower.needsCopy()).isFalse();
+            assertThat(follower.needsSnapshot()).isFalse();
             assertThat(follower.position().sequence()).isEqualTo(1);
             assertThat(follower.persist()).as("up to where the log may be cut").isEqualTo(1);
-            assertThat(follower.hasMoreRoom()).isFalse();
+            assertThat(follower.isResumeDue()).isFalse();
         }
     }
 
@@ -290,7 +290,7 @@ class SqlDatabaseTest {
     void unexpectedErrorSuspendsOnlyTheDatabaseAndRetainsTheLog() throws Exception {
         run("INSERT INTO t(b) VALUES ('a')");
         AtomicBoolean failing = new AtomicBoolean();
-        LogRoom room = new LogRoom() {
+        ApplySpace room = new ApplySpace() {
             @Override
             public long freeBytes() {
                 if (failing.get()) {
@@ -300,57 +300,57 @@ class SqlDatabaseTest {
             }
 
             @Override
-            public boolean isSpent() {
+            public boolean isExhausted() {
                 return false;
             }
         };
         long timeoutNanos = TimeUnit.SECONDS.toNanos(30);
-        Surroundings surroundings = new Surroundings(
+        Environment surroundings = new Environment(
                 (round, term, lost) -> lost.run(),
                 timeoutNanos,
                 timeoutNanos,
                 () -> 0,
                 () -> 0,
                 () -> null,
-                MemberOfGroup.THREADS,
+                InMemoryMember.THREADS,
                 fatal::set,
                 room);
         try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {
-            all.settle(Set.of(1L));
+            all.reconcile(Set.of(1L));
             SqlDatabase follower = Objects.requireNonNull(all.get(1));
             all.apply(log.get(0), 100, 1, 1);
-            all.passed(1);
+            all.dispatched(1);
             follower.awaitApplied(1);
             failing.set(true);
             all.apply(log.get(1), 100, 2, 1);
-            all.passed(2);
-            while (!follower.lacksRoom() && fatal.get() == null) {
+            all.dispatched(2);
+            while (!follower.isPaused() && fatal.get() == null) {
                 Thread.sleep(1);
             }
 
             assertThat(fatal.get()).isNull();
-            assertThat(follower.needsCopy()).isFalse();
+            assertThat(follower.needsSnapshot()).isFalse();
             assertThat(follower.persist())
                     .as("the index up to which the log may be compacted")
                     .isEqualTo(1);
             assertThatThrownBy(() -> follower.awaitApplied(1)).hasMessageContaining("made by a test");
 
             failing.set(false);
-            all.takeUp(1);
+            all.resume(1);
             SqlDatabase reopened = Objects.requireNonNull(all.get(1));
             reopened.awaitApplied(2);
-            assertThat(reopened.rounds()).isEqualTo(2);
+            assertThat(reopened.commitGroupCount()).isEqualTo(2);
         }
     }
 
     /** The next commit group's base hash reveals the divergence, even if its own results would match. */
     @Test
     void replicaWithDifferentBaseHashStopsServing() throws Exception {
-        try (SqlReplica other = SqlReplica.open(directory.resolve("past.db"), 1, MemberOfGroup.THREADS, fatal::set)) {
-            other.meet(log.get(0), 1, 1);
-            RoundPosition had = other.position();
+        try (SqlReplica other = SqlReplica.open(directory.resolve("past.db"), 1, InMemoryMember.THREADS, fatal::set)) {
+            other.applyCommitted(log.get(0), 1, 1);
+            CommitGroupPosition had = other.position();
             other.writer().begin();
-            other.writer().write(new RoundPosition(had.sequence(), had.hash() + 1, 1, 1));
+            other.writer().write(new CommitGroupPosition(had.sequence(), had.hash() + 1, 1, 1));
             other.writer().commit();
         }
         run("INSERT INTO t(b) VALUES ('a')");
@@ -359,7 +359,7 @@ class SqlDatabaseTest {
             other.awaitApplied(1);
             apply(other, 2);
             assertThatThrownBy(() -> other.awaitApplied(2)).isInstanceOf(SqlFailure.class);
-            assertThat(other.needsCopy()).isTrue();
+            assertThat(other.needsSnapshot()).isTrue();
         }
     }
 
@@ -368,7 +368,7 @@ class SqlDatabaseTest {
         try (SqlDatabase strict = open("strict.db", (round, term, lost) -> lost.run(), 1)) {
             strict.leadershipGained(1);
             SqlSession client = strict.session(() -> {});
-            MemberOfGroup.awaitLeading(client);
+            InMemoryMember.awaitLeading(client);
             client.begin(true);
             assertThatThrownBy(() -> SqlSessionTest.run(
                             client,
@@ -384,7 +384,8 @@ class SqlDatabaseTest {
     void largeSortUsesTempFilesInDatabaseDirectory() throws Exception {
         Path files = Path.of("/proc/self/fd");
         assumeTrue(Files.isDirectory(files) && System.getenv("SQLITE_TMPDIR") == null);
-        try (SqlReplica replica = SqlReplica.open(directory.resolve("large.db"), 1, MemberOfGroup.THREADS, fatal::set);
+        try (SqlReplica replica =
+                        SqlReplica.open(directory.resolve("large.db"), 1, InMemoryMember.THREADS, fatal::set);
                 Statement statement = replica.database().writer().createStatement();
                 ResultSet sorted = statement.executeQuery(
                         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 200000)"

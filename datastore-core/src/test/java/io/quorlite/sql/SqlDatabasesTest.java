@@ -3,8 +3,8 @@ package io.quorlite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.command.SqlRound;
-import io.quorlite.sql.SqlDatabase.Surroundings;
+import io.quorlite.command.CommitGroup;
+import io.quorlite.sql.SqlDatabase.Environment;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -41,16 +41,16 @@ class SqlDatabasesTest {
     @TempDir
     Path directory;
 
-    private final BlockingQueue<SqlRound> proposed = new LinkedBlockingQueue<>();
-    private final Surroundings surroundings = new Surroundings(
+    private final BlockingQueue<CommitGroup> proposed = new LinkedBlockingQueue<>();
+    private final Environment surroundings = new Environment(
             (round, term, lost) -> proposed.add(round),
             TimeUnit.SECONDS.toNanos(30),
             TimeUnit.SECONDS.toNanos(30),
             () -> 0,
             System::nanoTime,
             () -> null,
-            MemberOfGroup.THREADS,
-            MemberOfGroup::fail);
+            InMemoryMember.THREADS,
+            InMemoryMember::fail);
     private SqlDatabases databases;
     private long index;
 
@@ -67,16 +67,16 @@ class SqlDatabasesTest {
     @Test
     void databasesAreCreatedAndDroppedIndependently() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L, 2L));
+        databases.reconcile(Set.of(1L, 2L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
         write(2, "CREATE TABLE t AS SELECT 'two'");
         assertThat(read(1) + read(2)).isEqualTo("onetwo");
 
-        databases.settle(Set.of(2L, 3L));
+        databases.reconcile(Set.of(2L, 3L));
         assertThat(databases.get(1)).isNull();
         assertThat(read(2)).isEqualTo("two");
         write(3, "CREATE TABLE t AS SELECT 'three'");
-        databases.settle(Set.of(1L, 2L, 3L));
+        databases.reconcile(Set.of(1L, 2L, 3L));
         write(1, "CREATE TABLE t AS SELECT 'new'");
         assertThat(read(1)).isEqualTo("new");
     }
@@ -84,10 +84,10 @@ class SqlDatabasesTest {
     @Test
     void persistedDataSurvivesReopen() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L, 2L));
+        databases.reconcile(Set.of(1L, 2L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
         SqlDatabase slow = Objects.requireNonNull(databases.get(2));
-        databases.passed(++index);
+        databases.dispatched(++index);
         slow.awaitApplied(index);
         Objects.requireNonNull(databases.get(1)).awaitApplied(index);
         assertThat(databases.persist()).isEqualTo(index);
@@ -112,7 +112,7 @@ class SqlDatabasesTest {
     @Test
     void walLeftByCrashIsCheckpointedBeforeItCountsAsDurable() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
         Objects.requireNonNull(databases.get(1)).awaitApplied(index);
         Path killed = Files.createDirectory(directory.resolve("killed"));
@@ -129,13 +129,13 @@ class SqlDatabasesTest {
 
     @Test
     void keepsNewestCorruptFilesOfDroppedDatabases() throws Exception {
-        databases.settle(Set.of(1L, 2L));
+        databases.reconcile(Set.of(1L, 2L));
         for (int id = 1; id <= 6; id++) {
             Path damaged = Files.createFile(directory.resolve(id + ".db.damaged"));
             Files.setLastModifiedTime(damaged, FileTime.fromMillis(id));
         }
 
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
         databases.close(); // waits until the dropped database is removed
         databases.begin(Map.of(1L, 0L), 7);
         databases.sweep();
@@ -150,20 +150,20 @@ class SqlDatabasesTest {
     @Test
     void awaitDoneWaitsForGivenIndexOnly() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
-        List<SqlRound> rounds =
+        databases.reconcile(Set.of(1L));
+        List<CommitGroup> rounds =
                 List.of(write(1, "CREATE TABLE t(a)"), write(1, "INSERT INTO t VALUES (1)"), write(1, "DELETE FROM t"));
         BlockingQueue<Runnable> later = new LinkedBlockingQueue<>();
-        Surroundings slow = new Surroundings(
-                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, later::add, MemberOfGroup::fail);
+        Environment slow = new Environment(
+                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, later::add, InMemoryMember::fail);
         try (SqlDatabases follower = new SqlDatabases(directory.resolve("slow"), slow)) {
-            follower.settle(Set.of(1L));
+            follower.reconcile(Set.of(1L));
             follower.apply(rounds.get(0), 100, 1, 1);
-            follower.passed(1);
+            follower.dispatched(1);
             Thread waiting = new Thread(() -> follower.awaitDone(1));
             waiting.start();
             follower.apply(rounds.get(1), 100, 2, 1);
-            follower.passed(2);
+            follower.dispatched(2);
             assertThat(follower.persist()).isZero();
             assertThat(waiting.isAlive()).isTrue();
             later.take().run();
@@ -171,7 +171,7 @@ class SqlDatabasesTest {
             assertThat(follower.persist()).isEqualTo(2);
 
             follower.apply(rounds.get(2), 100, 3, 1);
-            follower.passed(3);
+            follower.dispatched(3);
             Thread finishing = new Thread(follower::finish);
             finishing.start();
             while (finishing.getState() != Thread.State.TIMED_WAITING && finishing.isAlive()) {
@@ -192,11 +192,11 @@ class SqlDatabasesTest {
     @Test
     void idleDatabaseIsClosedAndReopenedOnDemand() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one' AS x");
         SqlDatabase idle = Objects.requireNonNull(databases.get(1));
         idle.awaitApplied(index);
-        RoundPosition before = idle.position();
+        CommitGroupPosition before = idle.position();
 
         letGo(idle);
         assertThat(idle.position()).isEqualTo(before);
@@ -209,11 +209,11 @@ class SqlDatabasesTest {
     @Test
     void openingDatabaseKeepsStagedSnapshot() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'one'");
         SqlDatabase replaced = Objects.requireNonNull(databases.get(1));
         replaced.awaitApplied(index);
-        Path coming = databases.coming(1);
+        Path coming = databases.stagingPath(1);
         replaced.copyTo(coming);
         letGo(replaced);
 
@@ -227,7 +227,7 @@ class SqlDatabasesTest {
 
     @Test
     void partialSnapshotIsDeletedAtStart() throws Exception {
-        Path half = databases.coming(1);
+        Path half = databases.stagingPath(1);
         Files.writeString(half, "half of one");
 
         databases.begin(Map.of(1L, 0L), 7);
@@ -239,18 +239,18 @@ class SqlDatabasesTest {
     @Test
     void rejectsSnapshotOlderThanDiscardedBacklog() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
+        databases.reconcile(Set.of(1L));
         write(1, "CREATE TABLE t AS SELECT 'old' AS x");
         SqlDatabase damaged = Objects.requireNonNull(databases.get(1));
         damaged.awaitApplied(index);
-        Path copy = databases.coming(1);
+        Path copy = databases.stagingPath(1);
         damaged.copyTo(copy);
         long copyIndex = index;
-        SqlRound next = write(1, "UPDATE t SET x = 'new'");
+        CommitGroup next = write(1, "UPDATE t SET x = 'new'");
         damaged.awaitApplied(index);
         Path newer = directory.resolve("newer");
         damaged.copyTo(newer);
-        damaged.outvoted(2);
+        damaged.markDiverged(2);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Thread renewing = new Thread(() -> {
             try {
@@ -271,30 +271,30 @@ class SqlDatabasesTest {
         assertThat(failure.get())
                 .hasMessage("too many writes arrived to buffer while the database was unavailable;"
                         + " a newer snapshot is needed");
-        assertThat(databases.needingCopies()).containsExactly(1L);
+        assertThat(databases.needingSnapshots()).containsExactly(1L);
         databases.renew(1, newer, index);
-        assertThat(databases.needingCopies()).isEmpty();
+        assertThat(databases.needingSnapshots()).isEmpty();
         assertThat(read(1)).isEqualTo("new");
     }
 
     @Test
     void replacingDatabaseDoesNotBlockApplyThread() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
-        List<SqlRound> rounds = List.of(write(1, "CREATE TABLE t(a)"), write(1, "INSERT INTO t VALUES (1)"));
+        databases.reconcile(Set.of(1L));
+        List<CommitGroup> rounds = List.of(write(1, "CREATE TABLE t(a)"), write(1, "INSERT INTO t VALUES (1)"));
         BlockingQueue<Runnable> later = new LinkedBlockingQueue<>();
-        Surroundings slow = new Surroundings(
-                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, later::add, MemberOfGroup::fail);
+        Environment slow = new Environment(
+                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, later::add, InMemoryMember::fail);
         try (SqlDatabases follower = new SqlDatabases(directory.resolve("slow"), slow)) {
-            follower.settle(Set.of(1L));
-            Objects.requireNonNull(follower.get(1)).outvoted(1);
+            follower.reconcile(Set.of(1L));
+            Objects.requireNonNull(follower.get(1)).markDiverged(1);
             for (int i = 0; i < 2; i++) {
                 follower.apply(rounds.get(i), 60 << 20, i + 1, 1);
-                follower.passed(i + 1);
+                follower.dispatched(i + 1);
             }
             Thread renewing = new Thread(() -> {
                 try {
-                    follower.takeUp(1);
+                    follower.resume(1);
                 } catch (IOException e) {
                     throw new AssertionError(e);
                 }
@@ -318,8 +318,9 @@ class SqlDatabasesTest {
             for (Runnable next = later.poll(); next != null; next = later.poll()) {
                 next.run();
             }
-            assertThat(follower.needingCopies()).isEmpty();
-            assertThat(Objects.requireNonNull(follower.get(1)).rounds()).isEqualTo(2);
+            assertThat(follower.needingSnapshots()).isEmpty();
+            assertThat(Objects.requireNonNull(follower.get(1)).commitGroupCount())
+                    .isEqualTo(2);
         }
     }
 
@@ -327,35 +328,35 @@ class SqlDatabasesTest {
     @Test
     void backlogDuringReplacementSpillsToDisk() throws Exception {
         databases.leadershipGained(1);
-        databases.settle(Set.of(1L));
-        List<SqlRound> rounds =
+        databases.reconcile(Set.of(1L));
+        List<CommitGroup> rounds =
                 List.of(write(1, "CREATE TABLE t(a)"), write(1, "INSERT INTO t VALUES (1)"), write(1, "DELETE FROM t"));
         try (SqlDatabases follower = new SqlDatabases(directory.resolve("follower"), surroundings)) {
-            follower.settle(Set.of(1L));
-            Objects.requireNonNull(follower.get(1)).outvoted(1);
+            follower.reconcile(Set.of(1L));
+            Objects.requireNonNull(follower.get(1)).markDiverged(1);
             for (int i = 0; i < 3; i++) {
                 follower.apply(rounds.get(i), 60 << 20, i + 1, 1);
-                follower.passed(i + 1);
+                follower.dispatched(i + 1);
             }
 
-            follower.takeUp(1);
+            follower.resume(1);
 
             SqlDatabase renewed = Objects.requireNonNull(follower.get(1));
             renewed.awaitApplied(3);
-            assertThat(renewed.rounds()).isEqualTo(3);
+            assertThat(renewed.commitGroupCount()).isEqualTo(3);
         }
     }
 
     @Test
     void unusedDatabasesNeedNoThreadsOrFiles() throws Exception {
         ThreadPoolExecutor threads = (ThreadPoolExecutor) Executors.newCachedThreadPool();
-        Surroundings counted = new Surroundings(
-                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, threads, MemberOfGroup::fail);
+        Environment counted = new Environment(
+                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, threads, InMemoryMember::fail);
         try (SqlDatabases many = new SqlDatabases(directory.resolve("many"), counted)) {
             Map<Long, Long> unused =
                     LongStream.rangeClosed(1, 1_000).boxed().collect(Collectors.toMap(id -> id, id -> 0L));
             many.begin(unused, 7);
-            many.passed(8);
+            many.dispatched(8);
             assertThat(many.persist()).isEqualTo(8);
             assertThat(threads.getLargestPoolSize()).isZero();
             assertThat(directory.resolve("many")).isEmptyDirectory();
@@ -367,14 +368,14 @@ class SqlDatabasesTest {
     void droppingDatabaseDoesNotBlockApplyThread() throws Exception {
         Path home = directory.resolve("dropping");
         Queue<Runnable> tasks = new ArrayDeque<>();
-        Surroundings surroundings = new Surroundings(
-                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, tasks::add, MemberOfGroup::fail);
+        Environment surroundings = new Environment(
+                (round, term, lost) -> {}, 1, 1, () -> 0, () -> 0, () -> null, tasks::add, InMemoryMember::fail);
         try (SqlDatabases dropping = new SqlDatabases(home, surroundings)) {
-            dropping.settle(Set.of(1L, 2L));
+            dropping.reconcile(Set.of(1L, 2L));
             SqlSession session = Objects.requireNonNull(dropping.get(1)).session(() -> {});
             assertThat(home.resolve("1.db")).exists();
 
-            dropping.settle(Set.of(2L));
+            dropping.reconcile(Set.of(2L));
             assertThat(dropping.get(1)).isNull();
             assertThat(home.resolve("1.db")).exists();
             tasks.forEach(Runnable::run);
@@ -391,9 +392,9 @@ class SqlDatabasesTest {
         }
     }
 
-    private SqlRound write(long id, String sql) throws Exception {
+    private CommitGroup write(long id, String sql) throws Exception {
         SqlSession session = session(id);
-        MemberOfGroup.awaitLeading(session);
+        InMemoryMember.awaitLeading(session);
         Thread client = new Thread(() -> {
             try {
                 SqlSessionTest.run(session, sql);
@@ -402,9 +403,9 @@ class SqlDatabasesTest {
             }
         });
         client.start();
-        SqlRound round = proposed.take();
+        CommitGroup round = proposed.take();
         databases.apply(round, 100, ++index, 1);
-        databases.passed(index);
+        databases.dispatched(index);
         client.join();
         return round;
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseCopies;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ class SqlFileTest {
     void copy() throws Exception {
         copy = directory.resolve("copy");
         try (SqlReplica replica =
-                SqlReplica.open(directory.resolve("1.db"), 1, MemberOfGroup.THREADS, MemberOfGroup::fail)) {
+                SqlReplica.open(directory.resolve("1.db"), 1, InMemoryMember.THREADS, InMemoryMember::fail)) {
             SqlWriter writer = replica.writer();
             writer.begin();
             run(writer, "CREATE TABLE t(a INTEGER PRIMARY KEY, b CHECK (length(uuid()) > 9), c AS (date(b)) NOT NULL)");
@@ -39,7 +39,7 @@ class SqlFileTest {
                     writer,
                     "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)"
                             + " INSERT INTO numbers SELECT i FROM n");
-            writer.write(new RoundPosition(5, 77, 9, 2));
+            writer.write(new CommitGroupPosition(5, 77, 9, 2));
             writer.commit();
             run(writer, "DELETE FROM numbers WHERE n > 100");
             replica.database().copyTo(copy);
@@ -47,19 +47,19 @@ class SqlFileTest {
     }
 
     private static void run(SqlWriter writer, String sql) throws Exception {
-        writer.run(sql, List.of(), Answers.UNREAD);
+        writer.run(sql, List.of(), RowSink.DISCARD);
     }
 
     @Test
     void ignoresBytesAppendedAfterDatabase() throws Exception {
         long length = Files.size(copy);
         assertThat(DatabaseCopies.length(copy)).isEqualTo(length);
-        assertThat(SqlFile.verify(copy, Pace.full())).isEqualTo(5);
+        assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(5);
 
         Files.write(copy, new byte[20_000], StandardOpenOption.APPEND);
 
         assertThat(DatabaseCopies.length(copy)).isEqualTo(length);
-        assertThat(SqlFile.verify(copy, Pace.full())).isEqualTo(5);
+        assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(5);
     }
 
     @Test
@@ -69,10 +69,10 @@ class SqlFileTest {
         SqlFile.detach(copy);
 
         assertThat(Files.size(copy)).isEqualTo(DatabaseCopies.length(copy)).isLessThan(length / 2);
-        assertThat(SqlFile.verify(copy, Pace.full())).isEqualTo(5);
-        try (SqlReplica replica = SqlReplica.open(copy, 8, MemberOfGroup.THREADS, MemberOfGroup::fail)) {
-            assertThat(replica.position()).isEqualTo(new RoundPosition(5, 77, 0, 0));
-            assertThat(Tables.rows(replica.writer(), "SELECT b, c, (SELECT count(*) FROM numbers) FROM t"))
+        assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(5);
+        try (SqlReplica replica = SqlReplica.open(copy, 8, InMemoryMember.THREADS, InMemoryMember::fail)) {
+            assertThat(replica.position()).isEqualTo(new CommitGroupPosition(5, 77, 0, 0));
+            assertThat(TableDump.rows(replica.writer(), "SELECT b, c, (SELECT count(*) FROM numbers) FROM t"))
                     .containsExactly("2026-12-23|2026-12-23|100");
         }
     }
@@ -91,19 +91,19 @@ class SqlFileTest {
             statement.execute("CREATE TABLE \"2026 \"\"a\"(n)");
         }
 
-        assertThat(SqlFile.verify(copy, Pace.full())).isEqualTo(5);
+        assertThat(SqlFile.verify(copy, Throttle.none())).isEqualTo(5);
 
         damage();
-        assertThatThrownBy(() -> SqlFile.verify(copy, Pace.full())).isInstanceOf(CorruptDatabaseException.class);
+        assertThatThrownBy(() -> SqlFile.verify(copy, Throttle.none())).isInstanceOf(CorruptDatabaseException.class);
     }
 
     @Test
     void verifyRejectsCorruptFileAndNonDatabase() throws Exception {
         damage();
-        assertThatThrownBy(() -> SqlFile.verify(copy, Pace.full())).isInstanceOf(CorruptDatabaseException.class);
+        assertThatThrownBy(() -> SqlFile.verify(copy, Throttle.none())).isInstanceOf(CorruptDatabaseException.class);
 
         Files.writeString(copy, "something else, and longer than a hundred bytes, which SQLite's head has".repeat(3));
-        assertThatThrownBy(() -> SqlFile.verify(copy, Pace.full())).isInstanceOf(CorruptDatabaseException.class);
+        assertThatThrownBy(() -> SqlFile.verify(copy, Throttle.none())).isInstanceOf(CorruptDatabaseException.class);
     }
 
     private void damage() throws IOException {

@@ -20,7 +20,7 @@ class SqlFunctionsTest {
     private static final List<String> NUMBERS = List.of(
             "NULL", "0", "1", "-1", "2", "0.5", "-0.75", "1e-9", "3.7", "60", "1e9", "'2'", "'0.5'", "'2x'", "x'32'");
 
-    private final Circumstances circumstances = new Circumstances();
+    private final DeterministicContext circumstances = new DeterministicContext();
     private Connection connection;
     private Connection plain;
     private SqlFunctions functions;
@@ -30,7 +30,7 @@ class SqlFunctionsTest {
         connection = DriverManager.getConnection("jdbc:sqlite::memory:");
         plain = DriverManager.getConnection("jdbc:sqlite::memory:");
         functions = SqlFunctions.on(connection, circumstances);
-        circumstances.ofReplicated(NOW, new SeededNumbers(7), 0);
+        circumstances.setForReplicated(NOW, new SeededRandom(7), 0);
     }
 
     @AfterEach
@@ -100,7 +100,7 @@ class SqlFunctionsTest {
         String drawn = "random() || ' ' || hex(randomblob(9)) || ' ' || uuid()";
         Object first = ask(drawn);
         Object second = ask(drawn);
-        circumstances.ofReplicated(NOW, new SeededNumbers(7), 0);
+        circumstances.setForReplicated(NOW, new SeededRandom(7), 0);
 
         assertThat(ask(drawn)).isEqualTo(first).isNotEqualTo(second);
         assertThat((String) ask("uuid()"))
@@ -120,7 +120,7 @@ class SqlFunctionsTest {
             statement.executeUpdate("CREATE TRIGGER r AFTER INSERT ON t BEGIN UPDATE t SET d = datetime('now'); END");
             statement.executeUpdate("INSERT INTO t(d) VALUES (1)");
         }
-        long drawn = new SeededNumbers(7).next();
+        long drawn = new SeededRandom(7).next();
         assertThat(ask("(SELECT a || b || d FROM t WHERE date(a) = '2026-09-21')"))
                 .isEqualTo("2026-09-21 14:15:23" + (drawn < 0 ? -(drawn & Long.MAX_VALUE) : drawn)
                         + "2026-09-21 14:15:23");
@@ -133,12 +133,12 @@ class SqlFunctionsTest {
                         + " because members may have different time zones");
         assertThatThrownBy(() -> ask("datetime('2024-01-01', 'UTC')"))
                 .hasMessageContaining("the 'utc' modifier is not allowed in a write statement");
-        circumstances.ofReplicated(NOW, new SeededNumbers(7), TimeFunction.DATE.bit());
+        circumstances.setForReplicated(NOW, new SeededRandom(7), TimeFunction.DATE.bit());
         assertThatThrownBy(() -> ask("date('now')"))
                 .hasMessageContaining("non-deterministic use of date() in an index");
         assertThat(ask("date('2024-01-01') || time('now')")).isEqualTo("2024-01-0114:15:23");
 
-        circumstances.ofQuery(NOW, new SeededNumbers(7));
+        circumstances.setForQuery(NOW, new SeededRandom(7));
         assertSame("datetime('2024-01-01', 'localtime')");
     }
 

@@ -3,7 +3,7 @@ package io.quorlite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.sqlite.ReadConnection;
 import io.quorlite.sqlite.SqliteDatabase;
 import java.nio.file.Path;
@@ -43,16 +43,16 @@ class SqlReadersTest {
     }
 
     private long count() throws SqlFailure {
-        ReadConnection<SqlReader> taken = readers.take();
+        ReadConnection<SqlReader> taken = readers.borrow();
         try {
             return count(taken.reader());
         } finally {
-            readers.giveBack(taken);
+            readers.release(taken);
         }
     }
 
     private static long count(SqlReader reader) throws SqlFailure {
-        reader.lendTo(0, new Memory(0, 0));
+        reader.lendTo(0, new SessionState(0, 0));
         SqlRows rows = reader.query(reader.traits("SELECT count(*) FROM t"), List.of(), 0, 0);
         return (Long) Objects.requireNonNull(rows).rows().get(0)[0];
     }
@@ -62,7 +62,7 @@ class SqlReadersTest {
         int busyMillis = database.writer().getBusyTimeout();
         database.writer().setBusyTimeout(0);
         try {
-            return SqliteDatabase.number(database.writer(), "PRAGMA wal_checkpoint(RESTART)") == 0;
+            return SqliteDatabase.queryLong(database.writer(), "PRAGMA wal_checkpoint(RESTART)") == 0;
         } finally {
             database.writer().setBusyTimeout(busyMillis);
         }
@@ -89,25 +89,25 @@ class SqlReadersTest {
 
     @Test
     void borrowedReaderReleasesOutdatedSnapshotOnReturn() throws Exception {
-        ReadConnection<SqlReader> taken = readers.take();
+        ReadConnection<SqlReader> taken = readers.borrow();
         readers.changing(false);
         write("INSERT INTO t VALUES (1)");
         readers.changed(false);
         assertThat(count(taken.reader())).as("one state").isZero();
-        readers.giveBack(taken);
+        readers.release(taken);
         assertThat(isWalFree()).isTrue();
         assertThat(count()).isEqualTo(1);
     }
 
     @Test
     void savepointDoesNotLeakToNextClient() throws Exception {
-        ReadConnection<SqlReader> taken = readers.take();
+        ReadConnection<SqlReader> taken = readers.borrow();
         taken.reader().execute(taken.reader().traits("SAVEPOINT s"), List.of(), 0, 0);
-        readers.giveBack(taken);
-        taken = readers.take();
+        readers.release(taken);
+        taken = readers.borrow();
         StatementTraits release = taken.reader().traits("RELEASE s");
         SqlReader next = taken.reader();
         assertThatThrownBy(() -> next.execute(release, List.of(), 0, 0)).hasMessageContaining("no such savepoint");
-        readers.giveBack(taken);
+        readers.release(taken);
     }
 }

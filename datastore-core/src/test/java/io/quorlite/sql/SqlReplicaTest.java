@@ -3,10 +3,10 @@ package io.quorlite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.command.SqlRound;
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.CommitGroup;
+import io.quorlite.command.SqlStatement.SessionState;
 import io.quorlite.command.SqlValue;
-import io.quorlite.sql.SqlReplica.Met;
+import io.quorlite.sql.SqlReplica.ApplyResult;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @SafetyVerdict
 class SqlReplicaTest {
-    private static final Memory NOTHING = new Memory(0, 0);
+    private static final SessionState NOTHING = new SessionState(0, 0);
     private static final long NOW = 1_790_000_000_000L;
 
     @TempDir
@@ -35,8 +35,8 @@ class SqlReplicaTest {
 
     @BeforeEach
     void open() throws Exception {
-        leader = SqlReplica.open(directory.resolve("leader.db"), 5, MemberOfGroup.THREADS, MemberOfGroup::fail);
-        follower = SqlReplica.open(directory.resolve("follower.db"), 5, MemberOfGroup.THREADS, MemberOfGroup::fail);
+        leader = SqlReplica.open(directory.resolve("leader.db"), 5, InMemoryMember.THREADS, InMemoryMember::fail);
+        follower = SqlReplica.open(directory.resolve("follower.db"), 5, InMemoryMember.THREADS, InMemoryMember::fail);
         commit("CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t(b) VALUES ('first')");
     }
 
@@ -48,114 +48,117 @@ class SqlReplicaTest {
 
     @Test
     void commitGroupIsAppliedOnceOnLeaderAndFollower() throws Exception {
-        SqlRound round = make("INSERT INTO t(b) VALUES (random())");
-        assertThat(Tables.rows(follower.writer(), "SELECT count(*) FROM t")).containsExactly("1");
+        CommitGroup round = make("INSERT INTO t(b) VALUES (random())");
+        assertThat(TableDump.rows(follower.writer(), "SELECT count(*) FROM t")).containsExactly("1");
         assertThat(leader.position().sequence()).isEqualTo(1);
 
-        assertThat(leader.meet(round, 2, 1)).isEqualTo(Met.OWN);
-        assertThat(follower.meet(round, 2, 1)).isEqualTo(Met.OTHER);
-        assertThat(follower.meet(round, 2, 1)).as("the same again").isEqualTo(Met.STALE);
+        assertThat(leader.applyCommitted(round, 2, 1)).isEqualTo(ApplyResult.OWN);
+        assertThat(follower.applyCommitted(round, 2, 1)).isEqualTo(ApplyResult.OTHER);
+        assertThat(follower.applyCommitted(round, 2, 1)).as("the same again").isEqualTo(ApplyResult.STALE);
         assertEqual();
         assertThat(follower.position())
                 .isEqualTo(leader.position())
-                .extracting(RoundPosition::appliedIndex)
+                .extracting(CommitGroupPosition::appliedIndex)
                 .isEqualTo(2L);
     }
 
     @Test
     void firstOfTwoGroupsOnSameStateWins() throws Exception {
-        SqlRound lost = make("INSERT INTO t(b) VALUES ('lost')");
-        OwnRound other = follower.begin(NOW);
+        CommitGroup lost = make("INSERT INTO t(b) VALUES ('lost')");
+        OpenCommitGroup other = follower.begin(NOW);
         run(other.begin(9, NOTHING), "INSERT INTO t(b) VALUES ('won')");
         other.finish();
-        SqlRound won = follower.seal();
+        CommitGroup won = follower.seal();
 
-        assertThat(leader.meet(won, 2, 2)).isEqualTo(Met.OTHER);
-        assertThat(leader.meet(lost, 3, 2)).isEqualTo(Met.STALE);
-        assertThat(follower.meet(won, 2, 2)).isEqualTo(Met.OWN);
-        assertThat(follower.meet(lost, 3, 2)).isEqualTo(Met.STALE);
+        assertThat(leader.applyCommitted(won, 2, 2)).isEqualTo(ApplyResult.OTHER);
+        assertThat(leader.applyCommitted(lost, 3, 2)).isEqualTo(ApplyResult.STALE);
+        assertThat(follower.applyCommitted(won, 2, 2)).isEqualTo(ApplyResult.OWN);
+        assertThat(follower.applyCommitted(lost, 3, 2)).isEqualTo(ApplyResult.STALE);
         assertEqual();
-        assertThat(Tables.rows(leader.writer(), "SELECT b FROM t ORDER BY a")).containsExactly("first", "won");
+        assertThat(TableDump.rows(leader.writer(), "SELECT b FROM t ORDER BY a"))
+                .containsExactly("first", "won");
     }
 
     @Test
     void followerDetectsDivergenceBeforeCommitting() throws Exception {
-        follower.writer().run("DELETE FROM t", List.of(), Answers.UNREAD);
-        SqlRound round = make("INSERT INTO t(b) VALUES ('second')", "UPDATE t SET b = b || '!'");
+        follower.writer().run("DELETE FROM t", List.of(), RowSink.DISCARD);
+        CommitGroup round = make("INSERT INTO t(b) VALUES ('second')", "UPDATE t SET b = b || '!'");
 
-        assertThatThrownBy(() -> follower.meet(round, 2, 1))
+        assertThatThrownBy(() -> follower.applyCommitted(round, 2, 1))
                 .isInstanceOf(DivergedException.class)
                 .hasMessage("the results of commit group 2 in database 5 differ from the leader's");
-        assertThat(Tables.rows(follower.writer(), "SELECT * FROM t")).isEmpty();
+        assertThat(TableDump.rows(follower.writer(), "SELECT * FROM t")).isEmpty();
         assertThat(follower.position().sequence()).isEqualTo(1);
     }
 
     @Test
     void deferredConstraintFailsIdenticallyOnAllMembers() throws Exception {
         commit("CREATE TABLE c(t REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
-        SqlRound wrong = make("INSERT INTO c VALUES (77)");
+        CommitGroup wrong = make("INSERT INTO c VALUES (77)");
         assertThat(wrong.alone()).isTrue();
-        leader.meet(wrong, 3, 1);
-        follower.meet(wrong, 3, 1);
-        assertThat(leader.refused()).isEqualTo(new SqliteError(787, "FOREIGN KEY constraint failed"));
+        leader.applyCommitted(wrong, 3, 1);
+        follower.applyCommitted(wrong, 3, 1);
+        assertThat(leader.commitError()).isEqualTo(new SqliteError(787, "FOREIGN KEY constraint failed"));
         assertThat(follower.position()).isEqualTo(leader.position());
 
         commit("INSERT INTO c VALUES (77)", "INSERT INTO t VALUES (77, 'late')");
-        assertThat(leader.refused()).isNull();
+        assertThat(leader.commitError()).isNull();
         assertEqual();
-        assertThat(Tables.rows(leader.writer(), "SELECT * FROM c")).containsExactly("77");
+        assertThat(TableDump.rows(leader.writer(), "SELECT * FROM c")).containsExactly("77");
     }
 
     /** Version 0.2 proposed such groups, as it let clients drop shadow tables and did not flush virtual tables before the commit. */
     @Test
     void skipsCommittedGroupWhoseVirtualTableCannotWrite() throws Exception {
         commit("CREATE VIRTUAL TABLE ft USING fts4(x)");
-        OwnRound drop = leader.begin(NOW);
+        OpenCommitGroup drop = leader.begin(NOW);
         drop.begin(++seed, NOTHING)
                 .execute(StatementTraits.of(StatementTraits.Role.WRITE, "DROP TABLE ft_segments"), List.of(), NOW, 0);
         drop.finish();
         settle(leader.seal());
-        SqlRound poisoned = make("INSERT INTO t(b) VALUES ('lost')", "INSERT INTO ft VALUES ('a b')");
+        CommitGroup poisoned = make("INSERT INTO t(b) VALUES ('lost')", "INSERT INTO ft VALUES ('a b')");
 
-        leader.meet(poisoned, 4, 1);
-        follower.meet(poisoned, 4, 1);
+        leader.applyCommitted(poisoned, 4, 1);
+        follower.applyCommitted(poisoned, 4, 1);
 
-        assertThat(follower.refused()).isNotNull().isEqualTo(leader.refused());
+        assertThat(follower.commitError()).isNotNull().isEqualTo(leader.commitError());
         assertThat(follower.position()).isEqualTo(leader.position());
-        SqlRound next = make("INSERT INTO t(b) VALUES ('second')");
-        leader.meet(next, 5, 1);
-        assertThat(follower.meet(next, 5, 1)).isEqualTo(Met.OTHER);
-        assertThat(Tables.rows(follower.writer(), "SELECT b FROM t ORDER BY a")).containsExactly("first", "second");
+        CommitGroup next = make("INSERT INTO t(b) VALUES ('second')");
+        leader.applyCommitted(next, 5, 1);
+        assertThat(follower.applyCommitted(next, 5, 1)).isEqualTo(ApplyResult.OTHER);
+        assertThat(TableDump.rows(follower.writer(), "SELECT b FROM t ORDER BY a"))
+                .containsExactly("first", "second");
     }
 
     @Test
     void rollbackOfOneTransactionKeepsOthersInGroup() throws Exception {
-        OwnRound round = leader.begin(NOW);
+        OpenCommitGroup round = leader.begin(NOW);
         run(round.begin(1, NOTHING), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
-        OwnTransaction second = round.begin(2, NOTHING);
+        LeaderTransaction second = round.begin(2, NOTHING);
         run(second, "INSERT INTO t(b) VALUES ('second')");
         assertThatThrownBy(() -> run(second, "INSERT OR ROLLBACK INTO t(b) VALUES ('first')"))
                 .isInstanceOfSatisfying(
                         SqlFailure.class, e -> assertThat(e.code()).isEqualTo(2067));
-        assertThat(second.isOver()).isTrue();
+        assertThat(second.isRolledBack()).isTrue();
         round.abandon();
         run(round.begin(3, NOTHING), "INSERT INTO t(b) VALUES ('third')");
         round.finish();
 
         settle(leader.seal());
-        assertThat(Tables.rows(leader.writer(), "SELECT a, length(b) FROM t")).containsExactly("1|5", "2|8", "3|5");
+        assertThat(TableDump.rows(leader.writer(), "SELECT a, length(b) FROM t"))
+                .containsExactly("1|5", "2|8", "3|5");
     }
 
     /** If the queue never empties, the finished transactions would otherwise wait indefinitely. */
     @Test
     void groupIsFullAfterManyAbandonedTransactions() throws Exception {
-        OwnRound round = leader.begin(NOW);
+        OpenCommitGroup round = leader.begin(NOW);
         round.begin(1, NOTHING);
         round.abandon(); // not counted, because no finished transaction is waiting yet
         run(round.begin(2, NOTHING), "INSERT INTO t(b) VALUES ('done')");
         round.finish();
-        for (int i = 0; i < OwnRound.FRUITLESS_MAX; i++) {
+        for (int i = 0; i < OpenCommitGroup.EMPTY_TRANSACTIONS_MAX; i++) {
             assertThat(round.isFull()).isFalse();
             round.begin(3 + i, NOTHING);
             round.abandon();
@@ -167,29 +170,29 @@ class SqlReplicaTest {
 
     @Test
     void replicatesPartialFailureButNotCleanFailure() throws Exception {
-        OwnRound round = leader.begin(NOW);
-        OwnTransaction failed = round.begin(1, NOTHING);
+        OpenCommitGroup round = leader.begin(NOW);
+        LeaderTransaction failed = round.begin(1, NOTHING);
         assertThatThrownBy(() -> run(failed, "INSERT INTO t(b) VALUES ('x'), ('first')"))
                 .hasMessage("UNIQUE constraint failed: t.b");
         round.finish();
         assertThat(round.size()).isZero();
 
-        OwnTransaction halfway = round.begin(2, NOTHING);
+        LeaderTransaction halfway = round.begin(2, NOTHING);
         assertThatThrownBy(() -> run(halfway, "INSERT OR FAIL INTO t(b) VALUES ('x'), ('first')"))
                 .hasMessage("UNIQUE constraint failed: t.b");
         round.finish();
         settle(leader.seal());
-        assertThat(Tables.rows(follower.writer(), "SELECT b FROM t")).containsExactlyInAnyOrder("first", "x");
+        assertThat(TableDump.rows(follower.writer(), "SELECT b FROM t")).containsExactlyInAnyOrder("first", "x");
     }
 
     /** All sessions share the write connection, but each must see only its own {@code last_insert_rowid()}. */
     @Test
     void lastInsertRowidAndChangesArePerSession() throws Exception {
-        OwnRound round = leader.begin(NOW);
-        OwnTransaction other = round.begin(1, NOTHING);
+        OpenCommitGroup round = leader.begin(NOW);
+        LeaderTransaction other = round.begin(1, NOTHING);
         run(other, "INSERT INTO t VALUES (50, 'other')");
         round.finish();
-        OwnTransaction mine = round.begin(2, new Memory(-7, 3));
+        LeaderTransaction mine = round.begin(2, new SessionState(-7, 3));
         assertThat(run(mine, "UPDATE t SET b = last_insert_rowid() || ' ' || changes() WHERE a = 50")
                         .lastRowid())
                 .isEqualTo(-7);
@@ -200,15 +203,15 @@ class SqlReplicaTest {
         round.finish();
 
         settle(leader.seal());
-        assertThat(Tables.rows(follower.writer(), "SELECT b FROM t")).containsExactly("first!", "-7 3", "mine");
+        assertThat(TableDump.rows(follower.writer(), "SELECT b FROM t")).containsExactly("first!", "-7 3", "mine");
     }
 
     @Test
     void interruptedStatementKeepsEarlierWorkOfGroup() throws Exception {
-        OwnRound round = leader.begin(NOW);
+        OpenCommitGroup round = leader.begin(NOW);
         run(round.begin(1, NOTHING), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
-        OwnTransaction second = round.begin(2, NOTHING);
+        LeaderTransaction second = round.begin(2, NOTHING);
         run(second, "INSERT INTO t(b) VALUES (uuid())");
         String endless =
                 "WITH RECURSIVE n(i) AS (SELECT 100 UNION ALL SELECT i + 1 FROM n) INSERT INTO t SELECT i, i FROM n";
@@ -223,13 +226,14 @@ class SqlReplicaTest {
         round.finish();
 
         settle(leader.seal());
-        assertThat(Tables.rows(leader.writer(), "SELECT a, length(b) FROM t")).containsExactly("1|5", "2|8", "3|36");
+        assertThat(TableDump.rows(leader.writer(), "SELECT a, length(b) FROM t"))
+                .containsExactly("1|5", "2|8", "3|36");
     }
 
     @Test
     void rejectsInsertOfLargestRowid() throws Exception {
-        OwnRound round = leader.begin(NOW);
-        OwnTransaction transaction = round.begin(1, NOTHING);
+        OpenCommitGroup round = leader.begin(NOW);
+        LeaderTransaction transaction = round.begin(1, NOTHING);
         run(transaction, "INSERT INTO t(b) VALUES ('kept')");
         assertThatThrownBy(() -> run(transaction, "INSERT INTO t VALUES (9223372036854775807, 'last')"))
                 .hasMessage("cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"
@@ -237,13 +241,13 @@ class SqlReplicaTest {
         round.finish();
 
         settle(leader.seal());
-        assertThat(Tables.rows(leader.writer(), "SELECT b FROM t")).containsExactly("first", "kept");
+        assertThat(TableDump.rows(leader.writer(), "SELECT b FROM t")).containsExactly("first", "kept");
     }
 
     @Test
     void rejectsOversizedTransactionAndMissingParameter() throws Exception {
-        OwnTransaction transaction = leader.begin(NOW).begin(1, NOTHING);
-        SqlValue large = SqlValue.of(new byte[(int) OwnTransaction.BYTES_MAX]);
+        LeaderTransaction transaction = leader.begin(NOW).begin(1, NOTHING);
+        SqlValue large = SqlValue.of(new byte[(int) LeaderTransaction.BYTES_MAX]);
         assertThatThrownBy(() -> transaction.execute(
                         leader.writer().traits("INSERT INTO t(b) VALUES (?)"), List.of(large), NOW, 0))
                 .isInstanceOfSatisfying(
@@ -255,9 +259,9 @@ class SqlReplicaTest {
     @Test
     void restartDiscardsUncommittedGroupAndKeepsPosition() throws Exception {
         make("INSERT INTO t(b) VALUES ('not in the log')");
-        RoundPosition position = leader.position();
+        CommitGroupPosition position = leader.position();
         leader.close();
-        leader = SqlReplica.open(directory.resolve("leader.db"), 5, MemberOfGroup.THREADS, MemberOfGroup::fail);
+        leader = SqlReplica.open(directory.resolve("leader.db"), 5, InMemoryMember.THREADS, InMemoryMember::fail);
 
         assertThat(leader.position()).isEqualTo(position);
         assertEqual();
@@ -273,11 +277,11 @@ class SqlReplicaTest {
 
     @Test
     void rollbackOfSchemaChangeInvalidatesCacheAfterReplays() throws Exception {
-        OwnRound round = leader.begin(NOW);
+        OpenCommitGroup round = leader.begin(NOW);
         run(round.begin(++seed, NOTHING), "CREATE TABLE brief(a)");
         round.finish();
         for (int i = 0; i < 2; i++) {
-            round.repeat(); // rolls back and replays
+            round.rebuild(); // rolls back and replays
             assertThat(leader.writer().traits("DELETE FROM brief").counts()).isTrue();
         }
         leader.undo();
@@ -296,14 +300,14 @@ class SqlReplicaTest {
         }
     }
 
-    private static SqlResult run(OwnTransaction transaction, String sql) throws SqlFailure {
+    private static SqlResult run(LeaderTransaction transaction, String sql) throws SqlFailure {
         return transaction.execute(transaction.traits(sql), List.of(), NOW, 0);
     }
 
     /** Builds and seals a commit group with one transaction on the leader. */
-    private SqlRound make(String... statements) throws SqlFailure, SQLException {
-        OwnRound round = leader.begin(NOW);
-        OwnTransaction transaction = round.begin(++seed, NOTHING);
+    private CommitGroup make(String... statements) throws SqlFailure, SQLException {
+        OpenCommitGroup round = leader.begin(NOW);
+        LeaderTransaction transaction = round.begin(++seed, NOTHING);
         for (String sql : statements) {
             run(transaction, sql);
         }
@@ -315,14 +319,14 @@ class SqlReplicaTest {
         settle(make(statements));
     }
 
-    private void settle(SqlRound round) throws DivergedException, SQLException {
+    private void settle(CommitGroup round) throws DivergedException, SQLException {
         index++;
-        assertThat(leader.meet(round, index, 1)).isEqualTo(Met.OWN);
-        assertThat(follower.meet(round, index, 1)).isEqualTo(Met.OTHER);
+        assertThat(leader.applyCommitted(round, index, 1)).isEqualTo(ApplyResult.OWN);
+        assertThat(follower.applyCommitted(round, index, 1)).isEqualTo(ApplyResult.OTHER);
         assertEqual();
     }
 
     private void assertEqual() throws SQLException {
-        assertThat(Tables.of(follower.writer())).isEqualTo(Tables.of(leader.writer()));
+        assertThat(TableDump.of(follower.writer())).isEqualTo(TableDump.of(leader.writer()));
     }
 }

@@ -29,17 +29,17 @@ class SqlSessionTest {
     @TempDir
     Path directory;
 
-    private MemberOfGroup member;
+    private InMemoryMember member;
     private SqlSession one;
     private SqlSession two;
 
     @BeforeEach
     void open() throws Exception {
         MemoryGroup group = new MemoryGroup(List.of(new Member(1, "m1", new PeerAddress("127.0.0.1", 0), false)));
-        member = new MemberOfGroup(group, 1, directory.resolve("1.db"));
+        member = new InMemoryMember(group, 1, directory.resolve("1.db"));
         one = member.session();
         two = member.session();
-        MemberOfGroup.awaitLeading(one);
+        InMemoryMember.awaitLeading(one);
         run(one, "CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
         run(one, "CREATE TABLE u(x)");
         run(one, "INSERT INTO t VALUES (1, 10), (2, 20)");
@@ -135,7 +135,7 @@ class SqlSessionTest {
     @Test
     void unreturnedRowidMayChangeOnReplay() throws Exception {
         one.begin(false);
-        one.tellRowids(false);
+        one.setReturnRowids(false);
         run(one, "INSERT INTO t(b) VALUES ('mine')");
         run(two, "INSERT INTO t(b) VALUES ('other')");
         run(one, "UPDATE t SET b = b || '!' WHERE a = last_insert_rowid()");

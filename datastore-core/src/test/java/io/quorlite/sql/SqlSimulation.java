@@ -1,9 +1,9 @@
 package io.quorlite.sql;
 
 import io.quorlite.command.CommandCodec;
+import io.quorlite.command.CommitGroup;
 import io.quorlite.command.Proposal;
 import io.quorlite.command.RequestId;
-import io.quorlite.command.SqlRound;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.memory.MemoryGroup;
@@ -44,30 +44,30 @@ final class SqlSimulation {
     void run(int steps) throws IOException, SqlFailure, SQLException {
         SimulatedSqlMember first = members.get(0);
         first.makeSchema(this::entry);
-        members.forEach(SimulatedSqlMember::follow);
+        members.forEach(SimulatedSqlMember::catchUp);
         for (int i = 0; i < steps; i++) {
             step(random.pick(members));
         }
-        members.forEach(SimulatedSqlMember::loseRound);
-        members.forEach(SimulatedSqlMember::follow);
+        members.forEach(SimulatedSqlMember::discardGroup);
+        members.forEach(SimulatedSqlMember::catchUp);
     }
 
     private void step(SimulatedSqlMember member) throws IOException, SQLException {
         switch ((int) random.between(0, 19)) {
             case 0 -> group.elect(member.id());
             case 1 -> member.restart();
-            case 2 -> member.loseRound();
-            case 3, 4, 5, 6 -> member.follow();
+            case 2 -> member.discardGroup();
+            case 3, 4, 5, 6 -> member.catchUp();
             default -> {
                 if (random.chance(0.8)) {
-                    member.follow();
+                    member.catchUp();
                 }
-                member.makeRound(this::entry);
+                member.buildGroup(this::entry);
             }
         }
     }
 
-    private byte[] entry(SqlRound round) {
+    private byte[] entry(CommitGroup round) {
         return CommandCodec.encode(List.of(new Proposal(new RequestId(1, ++sequence), round)), 100);
     }
 
@@ -76,9 +76,9 @@ final class SqlSimulation {
     }
 
     /** Returns the kinds of apply result that occurred on any member. */
-    Set<SqlReplica.Met> met() {
-        Set<SqlReplica.Met> met = EnumSet.noneOf(SqlReplica.Met.class);
-        members.forEach(member -> met.addAll(member.met().keySet()));
+    Set<SqlReplica.ApplyResult> applyResults() {
+        Set<SqlReplica.ApplyResult> met = EnumSet.noneOf(SqlReplica.ApplyResult.class);
+        members.forEach(member -> met.addAll(member.applyResults().keySet()));
         return met;
     }
 

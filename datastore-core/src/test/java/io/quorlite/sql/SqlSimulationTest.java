@@ -3,7 +3,7 @@ package io.quorlite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.simulation.SeedLoop;
-import io.quorlite.sql.SqlReplica.Met;
+import io.quorlite.sql.SqlReplica.ApplyResult;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.Seeds;
@@ -50,15 +50,17 @@ class SqlSimulationTest {
         SqlSimulation simulation = new SqlSimulation(Files.createDirectory(directory.resolve("seed-" + seed)), seed);
         simulation.run(STEPS);
 
-        assertThat(simulation.met()).as("what happened with seed %d", seed).contains(Met.OWN, Met.OTHER);
+        assertThat(simulation.applyResults())
+                .as("what happened with seed %d", seed)
+                .contains(ApplyResult.OWN, ApplyResult.OTHER);
         List<SimulatedSqlMember> members = simulation.members();
-        Map<String, List<String>> first = Tables.of(members.get(0).replica().writer());
+        Map<String, List<String>> first = TableDump.of(members.get(0).replica().writer());
         assertThat(first).containsKeys("item", "word_data", "sqlite_sequence");
         for (SimulatedSqlMember member : members) {
             assertThat(member.fatal())
                     .as("seed %d, member %d", seed, member.id())
                     .isNull();
-            Tables.of(member.replica().writer())
+            TableDump.of(member.replica().writer())
                     .forEach((table, rows) -> assertThat(rows)
                             .as("seed %d, member %d, %s", seed, member.id(), table)
                             .isEqualTo(first.get(table)));

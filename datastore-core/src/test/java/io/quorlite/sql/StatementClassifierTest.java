@@ -23,7 +23,7 @@ class StatementClassifierTest {
     @BeforeEach
     void open() throws SQLException {
         connection = DriverManager.getConnection("jdbc:sqlite::memory:");
-        SqlFunctions.on(connection, new Circumstances());
+        SqlFunctions.on(connection, new DeterministicContext());
         for (String sql : List.of(
                 "CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE, c DEFAULT (datetime('now')))",
                 "CREATE TABLE u(x)",
@@ -35,7 +35,7 @@ class StatementClassifierTest {
                 "CREATE VIRTUAL TABLE f USING fts5(x)")) {
             run(sql);
         }
-        RoundTable.create(connection);
+        CommitGroupTable.create(connection);
         classifier = new StatementClassifier(connection);
     }
 

@@ -27,7 +27,7 @@ final class StatementGenerator {
                     + " SELECT raise(ROLLBACK, 'too heavy'); END");
 
     /** One statement with its parameters. */
-    record Drawn(String sql, @Nullable Object... parameters) {}
+    record Generated(String sql, @Nullable Object... parameters) {}
 
     private static final List<String> INDEXES =
             List.of("event(what)", "part(weight)", "item(amount DESC, name)", "event(chance)");
@@ -48,69 +48,71 @@ final class StatementGenerator {
         this.random = random;
     }
 
-    Drawn change() {
+    Generated change() {
         Long number = random.between(0, 99);
         String name = "n" + random.between(0, 40);
         return switch ((int) random.between(0, 33)) {
-            case 0, 1, 2 -> new Drawn("INSERT INTO item(name, amount) VALUES (?, ?)", name, number / 7.0);
+            case 0, 1, 2 -> new Generated("INSERT INTO item(name, amount) VALUES (?, ?)", name, number / 7.0);
             case 3 ->
-                new Drawn("INSERT OR REPLACE INTO item(name, amount) VALUES (?, ?) RETURNING id, code", name, 1.5);
-            case 4 -> new Drawn("INSERT OR IGNORE INTO item(name, amount) VALUES (?, ?), ('n1', 2)", name, number);
+                new Generated("INSERT OR REPLACE INTO item(name, amount) VALUES (?, ?) RETURNING id, code", name, 1.5);
+            case 4 -> new Generated("INSERT OR IGNORE INTO item(name, amount) VALUES (?, ?), ('n1', 2)", name, number);
             case 5 ->
-                new Drawn("INSERT OR FAIL INTO item(name, amount) VALUES ('x' || random() % 50, 1), (?, 3)", name);
-            case 6 -> new Drawn("INSERT OR ROLLBACK INTO item(name, amount) VALUES (?, ?)", name, number);
+                new Generated("INSERT OR FAIL INTO item(name, amount) VALUES ('x' || random() % 50, 1), (?, 3)", name);
+            case 6 -> new Generated("INSERT OR ROLLBACK INTO item(name, amount) VALUES (?, ?)", name, number);
             case 7 ->
-                new Drawn(
+                new Generated(
                         "INSERT INTO item(name, amount) VALUES (?, 1) ON CONFLICT (name) DO UPDATE SET amount = amount"
                                 + " + 1",
                         name);
-            case 8, 9 -> new Drawn("INSERT INTO part(item, weight) SELECT id, ? FROM item LIMIT 3", number);
-            case 10 -> new Drawn("INSERT INTO part(item, weight) VALUES (last_insert_rowid(), ?)", number);
-            case 11 -> new Drawn("INSERT INTO event SELECT datetime(), 'none changed', changes() WHERE changes() < 2");
-            case 12 -> new Drawn("UPDATE item SET amount = exp(amount / 50) * sin(id) WHERE id % 7 = ?", number % 7);
-            case 13 -> new Drawn("UPDATE item SET id = id + 1000 WHERE name = ?", name);
-            case 14 -> new Drawn("UPDATE part SET weight = random() % 90 WHERE item = ? RETURNING *", number);
-            case 15 -> new Drawn("DELETE FROM item WHERE name = ?", name);
-            case 16 -> new Drawn("DELETE FROM item WHERE id IN (SELECT item FROM part LIMIT 2)");
-            case 17 -> new Drawn("DELETE FROM part WHERE weight = ? ORDER BY id LIMIT 2", number);
-            case 18, 19 -> new Drawn("INSERT OR REPLACE INTO pair VALUES (?, ?, uuid())", number % 9, name);
-            case 20 -> new Drawn("UPDATE pair SET a = a + 1 WHERE a < ?", number % 9);
-            case 21 -> new Drawn("DELETE FROM pair WHERE a = ?", number % 9);
-            case 22 -> new Drawn("INSERT INTO word(text) VALUES (? || ' ran and runs')", name);
-            case 23 -> new Drawn("DELETE FROM word WHERE rowid = (SELECT min(rowid) FROM word)");
-            case 24 -> new Drawn("UPDATE word SET text = text || ' ' || ? WHERE word MATCH ?", number, name);
+            case 8, 9 -> new Generated("INSERT INTO part(item, weight) SELECT id, ? FROM item LIMIT 3", number);
+            case 10 -> new Generated("INSERT INTO part(item, weight) VALUES (last_insert_rowid(), ?)", number);
+            case 11 ->
+                new Generated("INSERT INTO event SELECT datetime(), 'none changed', changes() WHERE changes() < 2");
+            case 12 ->
+                new Generated("UPDATE item SET amount = exp(amount / 50) * sin(id) WHERE id % 7 = ?", number % 7);
+            case 13 -> new Generated("UPDATE item SET id = id + 1000 WHERE name = ?", name);
+            case 14 -> new Generated("UPDATE part SET weight = random() % 90 WHERE item = ? RETURNING *", number);
+            case 15 -> new Generated("DELETE FROM item WHERE name = ?", name);
+            case 16 -> new Generated("DELETE FROM item WHERE id IN (SELECT item FROM part LIMIT 2)");
+            case 17 -> new Generated("DELETE FROM part WHERE weight = ? ORDER BY id LIMIT 2", number);
+            case 18, 19 -> new Generated("INSERT OR REPLACE INTO pair VALUES (?, ?, uuid())", number % 9, name);
+            case 20 -> new Generated("UPDATE pair SET a = a + 1 WHERE a < ?", number % 9);
+            case 21 -> new Generated("DELETE FROM pair WHERE a = ?", number % 9);
+            case 22 -> new Generated("INSERT INTO word(text) VALUES (? || ' ran and runs')", name);
+            case 23 -> new Generated("DELETE FROM word WHERE rowid = (SELECT min(rowid) FROM word)");
+            case 24 -> new Generated("UPDATE word SET text = text || ' ' || ? WHERE word MATCH ?", number, name);
             case 25 ->
-                new Drawn("CREATE INDEX IF NOT EXISTS i" + number % 4 + " ON " + INDEXES.get((int) (number % 4)));
-            case 26 -> new Drawn("DROP INDEX IF EXISTS i" + number % 4);
-            case 27 -> new Drawn(number < 30 ? "ANALYZE" : "ANALYZE part");
-            case 28 -> new Drawn("CREATE TABLE extra" + number % 3 + " AS SELECT * FROM part LIMIT 5");
-            case 29 -> new Drawn("DROP TABLE IF EXISTS extra" + number % 3);
-            case 30 -> new Drawn("INSERT INTO event SELECT what, at, chance FROM event LIMIT ?", number % 4);
-            case 31 -> new Drawn("DELETE FROM event WHERE rowid % 3 = 0 AND (SELECT count(*) FROM event) > 200");
-            case 32 -> new Drawn("UPDATE item SET name = name || 'x' WHERE id > ? AND length(name) < 9", number);
-            default -> new Drawn(number < 30 ? "VACUUM" : HOSTILE.get((int) (number % HOSTILE.size())));
+                new Generated("CREATE INDEX IF NOT EXISTS i" + number % 4 + " ON " + INDEXES.get((int) (number % 4)));
+            case 26 -> new Generated("DROP INDEX IF EXISTS i" + number % 4);
+            case 27 -> new Generated(number < 30 ? "ANALYZE" : "ANALYZE part");
+            case 28 -> new Generated("CREATE TABLE extra" + number % 3 + " AS SELECT * FROM part LIMIT 5");
+            case 29 -> new Generated("DROP TABLE IF EXISTS extra" + number % 3);
+            case 30 -> new Generated("INSERT INTO event SELECT what, at, chance FROM event LIMIT ?", number % 4);
+            case 31 -> new Generated("DELETE FROM event WHERE rowid % 3 = 0 AND (SELECT count(*) FROM event) > 200");
+            case 32 -> new Generated("UPDATE item SET name = name || 'x' WHERE id > ? AND length(name) < 9", number);
+            default -> new Generated(number < 30 ? "VACUUM" : HOSTILE.get((int) (number % HOSTILE.size())));
         };
     }
 
-    Drawn query() {
+    Generated query() {
         Long number = random.between(0, 99);
         return switch ((int) random.between(0, 5)) {
-            case 0 -> new Drawn("SELECT count(*), sum(amount), random() FROM item");
-            case 1 -> new Drawn("SELECT rowid FROM word WHERE word MATCH 'run'");
-            case 2 -> new Drawn("SELECT last_insert_rowid(), changes(), datetime('now', 'localtime')");
-            case 3 -> new Drawn("SELECT * FROM item JOIN part ON part.item = item.id WHERE weight < ?", number);
-            case 4 -> new Drawn("SELECT no_such_column FROM item");
-            default -> new Drawn("SELECT max(a), abs(?) FROM pair", number);
+            case 0 -> new Generated("SELECT count(*), sum(amount), random() FROM item");
+            case 1 -> new Generated("SELECT rowid FROM word WHERE word MATCH 'run'");
+            case 2 -> new Generated("SELECT last_insert_rowid(), changes(), datetime('now', 'localtime')");
+            case 3 -> new Generated("SELECT * FROM item JOIN part ON part.item = item.id WHERE weight < ?", number);
+            case 4 -> new Generated("SELECT no_such_column FROM item");
+            default -> new Generated("SELECT max(a), abs(?) FROM pair", number);
         };
     }
 
     /** Returns the statements of a savepoint block, which is rolled back half of the time. */
-    List<Drawn> savepoint() {
-        List<Drawn> part = new ArrayList<>(List.of(new Drawn("SAVEPOINT s"), change(), change()));
+    List<Generated> savepoint() {
+        List<Generated> part = new ArrayList<>(List.of(new Generated("SAVEPOINT s"), change(), change()));
         if (random.chance(0.5)) {
-            part.add(new Drawn("ROLLBACK TO s"));
+            part.add(new Generated("ROLLBACK TO s"));
         }
-        part.add(new Drawn("RELEASE s"));
+        part.add(new Generated("RELEASE s"));
         return part;
     }
 }

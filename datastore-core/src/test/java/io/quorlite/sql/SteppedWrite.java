@@ -1,6 +1,6 @@
 package io.quorlite.sql;
 
-import io.quorlite.command.SqlStatement.Memory;
+import io.quorlite.command.SqlStatement.SessionState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +14,21 @@ public final class SteppedWrite {
         UNKNOWN
     }
 
-    private final Turn turn;
+    private final ScheduledTransaction turn;
 
-    private SteppedWrite(Turn turn) {
+    private SteppedWrite(ScheduledTransaction turn) {
         this.turn = turn;
     }
 
     /** Runs the statements and starts the commit. Returns null if that is not possible, for example on a follower. */
     public static @Nullable SteppedWrite begin(SqlDatabase database, long seed, String... statements) {
-        OpenDatabase open = database.take();
+        OpenDatabase open = database.acquire();
         try {
-            if (open.replica().own() != null) {
+            if (open.replica().openGroup() != null) {
                 return null; // it would block on the write lock
             }
-            Turn turn = open.leader().turn(new Transcript(seed, new Memory(0, 0)), false);
+            ScheduledTransaction turn =
+                    open.leader().newTransaction(new TransactionTranscript(seed, new SessionState(0, 0)), false);
             for (String sql : statements) {
                 open.leader().execute(turn, sql, List.of(List.of()));
             }
@@ -36,12 +37,12 @@ public final class SteppedWrite {
         } catch (SqlFailure notLeading) {
             return null;
         } finally {
-            database.giveBack();
+            database.release();
         }
     }
 
     public End end() {
-        SqlFailure refused = turn.refused;
+        SqlFailure refused = turn.commitFailure;
         if (!turn.settled) {
             return End.OPEN;
         }
@@ -50,14 +51,14 @@ public final class SteppedWrite {
 
     /** Runs a query on this member's committed data, after rolling back any uncommitted commit group. */
     public static List<String> rows(SqlDatabase database, String query) {
-        OpenDatabase open = database.take();
+        OpenDatabase open = database.acquire();
         try {
             open.replica().undo();
-            return Tables.rows(open.replica().writer(), query);
+            return TableDump.rows(open.replica().writer(), query);
         } catch (Exception e) {
             throw new AssertionError(query, e);
         } finally {
-            database.giveBack();
+            database.release();
         }
     }
 }

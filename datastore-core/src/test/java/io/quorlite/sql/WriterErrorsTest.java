@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that an SQL error on the leader fails its transaction, stays out of the log, and leaves the database writable.
  */
-class WriterErrorsTest extends LeaderInTest {
+class WriterErrorsTest extends LeaderTestBase {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -25,14 +25,14 @@ class WriterErrorsTest extends LeaderInTest {
                 "SAVEPOINT '_quorlite'"
             })
     void rejectsReservedSavepointInAnyQuoting(String sql) throws Exception {
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('kept')");
 
         assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
 
         commitNext(() -> transactions.commit(turn));
         assertThat(rows("SELECT b FROM t")).containsExactly("kept");
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 
     @ParameterizedTest
@@ -48,7 +48,7 @@ class WriterErrorsTest extends LeaderInTest {
                 "CREATE TRIGGER g BEFORE INSERT ON main.f5_idx BEGIN SELECT raise(ABORT, 'no'); END"
             })
     void rejectsSchemaChangeOfShadowTable(String sql) throws Exception {
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "CREATE VIRTUAL TABLE f4 USING fts4(x)");
         run(turn, "CREATE VIRTUAL TABLE f5 USING FTS5(x)");
         run(turn, "CREATE VIRTUAL TABLE r USING rtree(id, a, b)");
@@ -67,7 +67,7 @@ class WriterErrorsTest extends LeaderInTest {
         write("CREATE VIRTUAL TABLE ft USING fts5(x)");
         changeAsVersion02("CREATE TRIGGER g BEFORE INSERT ON ft_idx BEGIN SELECT raise(ABORT, 'no'); END");
 
-        assertThatThrownBy(() -> single("INSERT INTO ft VALUES ('a b')")).satisfies(kind(Kind.REFUSED));
+        assertThatThrownBy(() -> autoCommit("INSERT INTO ft VALUES ('a b')")).satisfies(kind(Kind.REFUSED));
 
         write("DROP TRIGGER g");
         write("INSERT INTO ft VALUES ('a b')");
@@ -78,7 +78,7 @@ class WriterErrorsTest extends LeaderInTest {
     void failsWriteToBrokenFullTextIndexBeforeProposingIt(String moduleAndTable) throws Exception {
         write("CREATE VIRTUAL TABLE ft USING " + moduleAndTable.substring(0, 4) + "(x)");
         changeAsVersion02("DROP TABLE " + moduleAndTable.substring(5));
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('lost')");
         run(turn, "INSERT INTO ft VALUES ('a b')");
 
@@ -90,7 +90,7 @@ class WriterErrorsTest extends LeaderInTest {
     }
 
     private void changeAsVersion02(String sql) throws Exception {
-        replica.writer().run(sql, List.of(), Answers.UNREAD);
+        replica.writer().run(sql, List.of(), RowSink.DISCARD);
         replica.writer().schemaChanged();
     }
 
@@ -99,10 +99,10 @@ class WriterErrorsTest extends LeaderInTest {
         write("CREATE VIRTUAL TABLE ft USING fts4(x)");
         write("CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO ft VALUES (new.b); END");
         write("INSERT INTO t(b) VALUES ('a b')");
-        requireSameElsewhere();
+        assertFollowerMatches();
         changeAsVersion02("DROP TABLE ft_segdir");
 
-        assertThatThrownBy(() -> single("INSERT INTO t(b) VALUES ('c d')")).satisfies(kind(Kind.STATEMENT));
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES ('c d')")).satisfies(kind(Kind.STATEMENT));
     }
 
     /** After the largest rowid, SQLite picks rowids at random, so the replay after a rollback returns another one. */
@@ -112,7 +112,7 @@ class WriterErrorsTest extends LeaderInTest {
         write("UPDATE t SET a = 9223372036854775807");
         write("CREATE TABLE counter(a INTEGER PRIMARY KEY AUTOINCREMENT)");
         write("INSERT INTO sqlite_sequence VALUES ('counter', 9223372036854775807)"); // the next INSERT causes a replay
-        Turn turn = turn();
+        ScheduledTransaction turn = newTransaction();
         run(turn, "INSERT INTO t(b) VALUES ('random') RETURNING a");
 
         assertThatThrownBy(() -> run(turn, "INSERT INTO counter VALUES (NULL)")).satisfies(kind(Kind.CONFLICT));
@@ -120,6 +120,6 @@ class WriterErrorsTest extends LeaderInTest {
         assertThat(transactions.isOver(turn)).isTrue();
         write("INSERT INTO t VALUES (1, 'next')");
         assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("next", "last");
-        requireSameElsewhere();
+        assertFollowerMatches();
     }
 }

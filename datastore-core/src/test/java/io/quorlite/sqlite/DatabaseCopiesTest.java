@@ -23,9 +23,9 @@ class DatabaseCopiesTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void skipsSpaceCheckOnFileSystemWithoutSize() throws IOException {
-        DatabaseCopies.requireRoom(1 << 20, Path.of("/proc"));
+        DatabaseCopies.requireSpace(1 << 20, Path.of("/proc"));
 
-        assertThatThrownBy(() -> DatabaseCopies.requireRoom(Long.MAX_VALUE / 2, directory))
+        assertThatThrownBy(() -> DatabaseCopies.requireSpace(Long.MAX_VALUE / 2, directory))
                 .isInstanceOf(StorageException.class);
     }
 
@@ -42,14 +42,14 @@ class DatabaseCopiesTest {
 
             Thread.currentThread().interrupt();
             try {
-                assertThatThrownBy(() -> DatabaseCopies.condense(copy, target, Pace.full()))
+                assertThatThrownBy(() -> DatabaseCopies.vacuumInto(copy, target, Throttle.none()))
                         .isInstanceOf(ClosedByInterruptException.class);
             } finally {
                 assertThat(Thread.interrupted()).isTrue();
             }
 
             Files.delete(target);
-            DatabaseCopies.condense(copy, target, Pace.full());
+            DatabaseCopies.vacuumInto(copy, target, Throttle.none());
             assertThat(target).isNotEmptyFile();
         }
     }
@@ -66,8 +66,8 @@ class DatabaseCopiesTest {
             }
             Path target = directory.resolve("target");
 
-            long bytes = DatabaseCopies.condensedBytes(copy);
-            DatabaseCopies.condense(copy, target, Pace.full());
+            long bytes = DatabaseCopies.vacuumedBytes(copy);
+            DatabaseCopies.vacuumInto(copy, target, Throttle.none());
 
             assertThat(bytes).isBetween(Files.size(target), Files.size(target) * 11 / 10);
         }

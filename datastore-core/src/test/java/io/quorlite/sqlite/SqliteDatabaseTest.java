@@ -43,7 +43,7 @@ class SqliteDatabaseTest {
         try (Connection connection = DatabaseCopies.open(copy)) {
             DatabaseCopies.checkTrees(connection);
         }
-        assertThat(StoppedDatabase.<Long>ask(file, stopped -> SqliteDatabase.number(stopped, Number.QUERY)))
+        assertThat(StoppedDatabase.<Long>read(file, stopped -> SqliteDatabase.queryLong(stopped, Number.QUERY)))
                 .isEqualTo(6);
 
         DatabaseFiles.replace(copy, file);
@@ -69,7 +69,7 @@ class SqliteDatabaseTest {
 
         try (SqliteDatabase<Reader> database = SqliteDatabase.open(file, new Number(), 1)) {
             assertThat(read(database)).isZero();
-            assertThat(SqliteDatabase.number(database.writer(), "PRAGMA auto_vacuum"))
+            assertThat(SqliteDatabase.queryLong(database.writer(), "PRAGMA auto_vacuum"))
                     .isEqualTo(2); // INCREMENTAL
             assertThat(DatabasePages.bytes(database.writer())).isEqualTo(DatabasePages.BYTES);
         }
@@ -85,7 +85,7 @@ class SqliteDatabaseTest {
         Files.writeString(directory.resolve("number.db.looked-at"), "an older database");
         Files.writeString(directory.resolve("number.db.looked-at-wal"), "and what was to come into it");
 
-        assertThat(StoppedDatabase.<Long>ask(file, stopped -> SqliteDatabase.number(stopped, Number.QUERY)))
+        assertThat(StoppedDatabase.<Long>read(file, stopped -> SqliteDatabase.queryLong(stopped, Number.QUERY)))
                 .isEqualTo(5);
         assertThat(directory).isDirectoryNotContaining(each -> !each.equals(file));
     }

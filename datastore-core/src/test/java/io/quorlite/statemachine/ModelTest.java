@@ -56,7 +56,7 @@ class ModelTest {
                 Tuple.of(2, CommandArbitraries.ranges().map(Read::new)),
                 Tuple.of(1, readOnlyTxns().map(ReadTxn::new)));
         return Combinators.combine(
-                        CommandArbitraries.beginnings(),
+                        CommandArbitraries.initialCommands(),
                         steps.list().ofMinSize(3).ofMaxSize(10))
                 .as((beginning, rest) -> {
                     List<Step> all = new ArrayList<>();

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class FakeSink implements WatchSink {
     private final List<WatchMessage> messages = new ArrayList<>();
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
     private final AtomicInteger inside = new AtomicInteger();
-    private long room = Long.MAX_VALUE;
+    private long capacity = Long.MAX_VALUE;
     private @Nullable Throwable failure;
     private @Nullable RuntimeException toThrow;
 
     @Override
     public synchronized boolean isReady() {
-        return room > 0;
+        return capacity > 0;
     }
 
     @Override
     public void deliver(WatchMessage message) {
         if (inside.incrementAndGet() != 1) {
-            complain("delivered from two threads at once: " + message);
+            recordViolation("delivered from two threads at once: " + message);
         }
         accept(message);
         inside.decrementAndGet();
@@ -36,16 +36,16 @@ final class FakeSink implements WatchSink {
             throw toThrow;
         }
         if (failure != null) {
-            complain("delivered after it was failed: " + message);
+            recordViolation("delivered after it was failed: " + message);
         }
         if (message instanceof WatchMessage.Events events) {
             if (events.events().isEmpty()) {
-                complain("no events: " + message);
+                recordViolation("no events: " + message);
             }
-            if (room <= 0) {
-                complain("events without room: " + message);
+            if (capacity <= 0) {
+                recordViolation("events without room: " + message);
             }
-            room--;
+            capacity--;
         }
         messages.add(message);
     }
@@ -53,18 +53,18 @@ final class FakeSink implements WatchSink {
     @Override
     public synchronized void fail(Throwable cause) {
         if (failure != null) {
-            complain("failed twice");
+            recordViolation("failed twice");
         }
         failure = cause;
     }
 
-    private synchronized void complain(String what) {
-        complaints.add(what);
+    private synchronized void recordViolation(String what) {
+        violations.add(what);
     }
 
     /** Sets how many more event messages the sink accepts. The caller must then signal readiness to the stream. */
-    synchronized void setRoom(long events) {
-        room = events;
+    synchronized void setCapacity(long events) {
+        capacity = events;
     }
 
     synchronized void throwFromNowOn(RuntimeException error) {
@@ -82,8 +82,8 @@ final class FakeSink implements WatchSink {
         return taken;
     }
 
-    synchronized List<String> complaints() {
-        return List.copyOf(complaints);
+    synchronized List<String> violations() {
+        return List.copyOf(violations);
     }
 
     synchronized @Nullable Throwable failure() {

@@ -1,11 +1,11 @@
 package io.quorlite.watch;
 
-import static io.quorlite.watch.WatchTranscript.holds;
+import static io.quorlite.watch.WatchScript.assertTranscript;
 
 import org.junit.jupiter.api.Test;
 
 /**
- * Transcript tests for clients that consume events more slowly than they occur. See {@link WatchTranscript} for the
+ * Transcript tests for clients that consume events more slowly than they occur. See {@link WatchScript} for the
  * commands.
  */
 class SlowWatchClientTest {
@@ -13,7 +13,7 @@ class SlowWatchClientTest {
 
     @Test
     void endsSlowWatchIfItsNextRevisionIsCompacted() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 block
@@ -32,7 +32,7 @@ class SlowWatchClientTest {
 
     @Test
     void slowClientCatchesUpWithoutLosingEvents() {
-        holds("""
+        assertTranscript("""
                 watch a..
                 > 0 created at 1
                 other: watch a..
@@ -54,7 +54,7 @@ class SlowWatchClientTest {
 
     @Test
     void rereadsEventsThatSlowClientCouldNotAccept() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put b 1
                 watch a from=2
@@ -74,7 +74,7 @@ class SlowWatchClientTest {
 
     @Test
     void watchStaysLiveOnBlockedStreamIfItMissesNoEvent() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch b
@@ -91,7 +91,7 @@ class SlowWatchClientTest {
 
     @Test
     void streamsCatchUpRoundRobin() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put a 2
                 put a 3
@@ -113,7 +113,7 @@ class SlowWatchClientTest {
 
     @Test
     void watchesOfOneStreamCatchUpRoundRobin() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put a 2
                 put a 3
@@ -135,7 +135,7 @@ class SlowWatchClientTest {
 
     @Test
     void reportsNoProgressWhileAWatchIsSlow() {
-        holds("""
+        assertTranscript("""
                 watch a notify
                 > 0 created at 1
                 block

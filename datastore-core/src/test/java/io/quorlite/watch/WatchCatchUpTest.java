@@ -1,6 +1,6 @@
 package io.quorlite.watch;
 
-import static io.quorlite.watch.WatchTranscript.holds;
+import static io.quorlite.watch.WatchScript.assertTranscript;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.mvcc.KeyRange;
@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Transcript tests for watches that start at a past revision or fall behind. See {@link WatchTranscript} for the
+ * Transcript tests for watches that start at a past revision or fall behind. See {@link WatchScript} for the
  * commands.
  */
 class WatchCatchUpTest {
@@ -16,7 +16,7 @@ class WatchCatchUpTest {
 
     @Test
     void catchesUpFromPastRevisionAndBecomesLive() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put b 1
                 put a 2
@@ -32,7 +32,7 @@ class WatchCatchUpTest {
 
     @Test
     void catchesUpInBatchesThatNeverSplitARevision() {
-        holds("""
+        assertTranscript("""
                 put a 1; put b 1; put c 1
                 put a 2; put b 2
                 put a 3
@@ -49,7 +49,7 @@ class WatchCatchUpTest {
 
     @Test
     void endsBatchEarlyIfPreviousVersionsAreLarge() {
-        holds("""
+        assertTranscript("""
                 put a 12345678901
                 put b 12345678901
                 del a
@@ -68,7 +68,7 @@ class WatchCatchUpTest {
 
     @Test
     void catchUpDoesNotSendUnpublishedRevisions() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 watch a from=2
                 > 0 created at 2
@@ -84,7 +84,7 @@ class WatchCatchUpTest {
 
     @Test
     void watchesWithDifferentStartRevisionsShareOneBatch() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put a 2
                 put b 1
@@ -103,7 +103,7 @@ class WatchCatchUpTest {
 
     @Test
     void endsAWatchWhoseStartIsCompacted() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put a 2
                 put a 3
@@ -119,7 +119,7 @@ class WatchCatchUpTest {
 
     @Test
     void deliversADeletionAtTheCompactedRevisionItself() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put b 1
                 del a
@@ -133,7 +133,7 @@ class WatchCatchUpTest {
 
     @Test
     void endsWatchIfCompactionPassesItDuringCatchUp() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 put a 2
                 put a 3
@@ -151,7 +151,7 @@ class WatchCatchUpTest {
 
     @Test
     void catchesUpAfterASnapshotWasInstalled() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch a from=4
@@ -176,7 +176,7 @@ class WatchCatchUpTest {
 
     @Test
     void endsWatchIfInstalledSnapshotHasCompactedItsEvents() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 put a 1
@@ -192,7 +192,7 @@ class WatchCatchUpTest {
 
     @Test
     void liveWatchSurvivesSnapshotThatHasAllItsEvents() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 put b 1
@@ -207,7 +207,7 @@ class WatchCatchUpTest {
 
     @Test
     void failsOnlyStreamsWhoseHistoryReadFails() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 watch a from=2
                 > 0 created at 2

@@ -56,8 +56,8 @@ class WatchConcurrencyTest {
 
             WatchRules rules = new WatchRules(store.truth(), store.compactRevision());
             for (Client client : clients) {
-                assertThat(client.sink.complaints()).as("seed %d", seed).isEmpty();
-                assertThat(rules.breachesOfStream(client.requests, client.sink.messages(), store.revision()))
+                assertThat(client.sink.violations()).as("seed %d", seed).isEmpty();
+                assertThat(rules.violationsOfStream(client.requests, client.sink.messages(), store.revision()))
                         .as("seed %d", seed)
                         .isEmpty();
             }
@@ -123,7 +123,7 @@ class WatchConcurrencyTest {
             while (writing) {
                 act();
             }
-            sink.setRoom(Long.MAX_VALUE);
+            sink.setCapacity(Long.MAX_VALUE);
             stream.sinkReady();
         }
 
@@ -138,7 +138,7 @@ class WatchConcurrencyTest {
             } else if (dice < 65) {
                 hub.sendPeriodicProgress();
             } else {
-                sink.setRoom(random.nextInt(50));
+                sink.setCapacity(random.nextInt(50));
                 stream.sinkReady();
             }
         }

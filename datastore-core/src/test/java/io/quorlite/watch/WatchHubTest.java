@@ -1,6 +1,6 @@
 package io.quorlite.watch;
 
-import static io.quorlite.watch.WatchTranscript.holds;
+import static io.quorlite.watch.WatchScript.assertTranscript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Transcript tests for the basic behaviour of watches. See {@link WatchTranscript} for the commands. */
+/** Transcript tests for the basic behaviour of watches. See {@link WatchScript} for the commands. */
 class WatchHubTest {
     private static final WatchLimits SMALL = new WatchLimits(3, 5, 2, 1 << 20, 512, 1);
 
     @Test
     void numbersWatchesFromZeroAndSkipsIdsInUse() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch a id=2
@@ -38,7 +38,7 @@ class WatchHubTest {
 
     @Test
     void rejectsNegativeRevisionEmptyRangeAndDuplicateId() {
-        holds("""
+        assertTranscript("""
                 watch a from=-1
                 > rejected NEGATIVE_REVISION at 1
                 watch b..a
@@ -54,7 +54,7 @@ class WatchHubTest {
 
     @Test
     void rejectsMoreWatchesThanTheLimitsAllow() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch a
@@ -78,7 +78,7 @@ class WatchHubTest {
 
     @Test
     void sendsOneMessageForEachRevisionWithItsEventsInOrder() {
-        holds("""
+        assertTranscript("""
                 watch a*
                 > 0 created at 1
                 watch b
@@ -94,7 +94,7 @@ class WatchHubTest {
 
     @Test
     void matchesKeysRangesAndPrefixes() {
-        holds("""
+        assertTranscript("""
                 watch b
                 > 0 created at 1
                 watch b..d
@@ -121,7 +121,7 @@ class WatchHubTest {
 
     @Test
     void filtersOutPutsAndDeletesOnRequest() {
-        holds("""
+        assertTranscript("""
                 watch a noput
                 > 0 created at 1
                 watch a nodelete
@@ -141,7 +141,7 @@ class WatchHubTest {
 
     @Test
     void includesPreviousVersionOnlyIfRequested() {
-        holds("""
+        assertTranscript("""
                 watch a prev
                 > 0 created at 1
                 watch a
@@ -164,7 +164,7 @@ class WatchHubTest {
 
     @Test
     void sendsNothingUntilFutureStartRevisionIsReached() {
-        holds("""
+        assertTranscript("""
                 watch a from=4
                 > 0 created at 1
                 put a 1
@@ -179,7 +179,7 @@ class WatchHubTest {
 
     @Test
     void confirmsCancelAndIgnoresUnknownId() {
-        holds("""
+        assertTranscript("""
                 put a 1
                 watch a
                 > 0 created at 2
@@ -201,7 +201,7 @@ class WatchHubTest {
 
     @Test
     void sendsNothingAfterClose() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch a from=1
@@ -216,7 +216,7 @@ class WatchHubTest {
 
     @Test
     void reportsProgressOnRequestOnlyIfEveryWatchIsLive() {
-        holds("""
+        assertTranscript("""
                 progress
                 watch a
                 > 0 created at 1
@@ -244,7 +244,7 @@ class WatchHubTest {
 
     @Test
     void sendsPeriodicProgressToIdleWatchesThatRequestedIt() {
-        holds("""
+        assertTranscript("""
                 watch a notify
                 > 0 created at 1
                 watch b
@@ -272,7 +272,7 @@ class WatchHubTest {
 
     @Test
     void hubFailureFailsOpenAndNewStreams() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 other: watch a
@@ -288,7 +288,7 @@ class WatchHubTest {
 
     @Test
     void dropsOnlyStreamWhoseSinkThrows() {
-        holds("""
+        assertTranscript("""
                 watch a
                 > 0 created at 1
                 watch a
@@ -376,13 +376,13 @@ class WatchHubTest {
         FakeSink sink = new FakeSink();
         WatchStream stream = hub.open(sink);
         stream.create(WatchRequest.of(KeyRange.all(), 0));
-        sink.setRoom(0);
+        sink.setCapacity(0);
         store.commit(List.of(new FakeStore.Change(Bytes.utf8("a"), Bytes.EMPTY)));
         hub.publish(2, store.eventsOf(2), store);
 
         assertThat(hub.stats()).isEqualTo(new WatchStats(1, 1, 1, 0, 1, 0));
 
-        sink.setRoom(1);
+        sink.setCapacity(1);
         stream.sinkReady();
         tasks.remove(0).run();
 

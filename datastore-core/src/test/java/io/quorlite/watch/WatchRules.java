@@ -25,7 +25,7 @@ public final class WatchRules {
     /**
      * The messages that one watch received after its creation, including progress notifications for the whole stream.
      */
-    record Heard(WatchRequest request, long createdRevision, List<WatchMessage> messages) {
+    record ReceivedMessages(WatchRequest request, long createdRevision, List<WatchMessage> messages) {
         long firstRevision() {
             return request.startRevision() == 0 ? createdRevision + 1 : request.startRevision();
         }
@@ -62,17 +62,18 @@ public final class WatchRules {
      *
      * @param completeTo the main revision up to which watches that are still open must have received all events
      */
-    public List<String> breachesOfStream(List<WatchRequest> requests, List<WatchMessage> said, long completeTo) {
+    public List<String> violationsOfStream(List<WatchRequest> requests, List<WatchMessage> said, long completeTo) {
         List<String> breaches = new ArrayList<>();
-        Map<Long, Heard> open = new HashMap<>();
-        List<Heard> all = new ArrayList<>();
-        Set<@Nullable Heard> ended = Collections.newSetFromMap(new IdentityHashMap<>());
+        Map<Long, ReceivedMessages> open = new HashMap<>();
+        List<ReceivedMessages> all = new ArrayList<>();
+        Set<@Nullable ReceivedMessages> ended = Collections.newSetFromMap(new IdentityHashMap<>());
         int answered = 0;
         for (WatchMessage message : said) {
             if (message instanceof WatchMessage.Rejected) {
                 answered++;
             } else if (message instanceof WatchMessage.Created created) {
-                Heard heard = new Heard(requests.get(answered++), created.revision(), new ArrayList<>());
+                ReceivedMessages heard =
+                        new ReceivedMessages(requests.get(answered++), created.revision(), new ArrayList<>());
                 all.add(heard);
                 if (open.put(created.watchId(), heard) != null) {
                     breaches.add("protocol: id " + created.watchId() + " created twice");
@@ -80,7 +81,7 @@ public final class WatchRules {
             } else if (idOf(message) == WatchMessage.NO_WATCH) {
                 open.values().forEach(heard -> heard.messages().add(message));
             } else {
-                Heard heard = open.get(idOf(message));
+                ReceivedMessages heard = open.get(idOf(message));
                 if (heard != null) {
                     heard.messages().add(message);
                 } else if (!(message instanceof WatchMessage.Cancelled)) { // a compacted watch may still be cancelled
@@ -94,14 +95,14 @@ public final class WatchRules {
         if (answered != requests.size()) {
             breaches.add("protocol: " + requests.size() + " requests, " + answered + " answers");
         }
-        for (Heard heard : all) {
-            breaches.addAll(breaches(heard, ended.contains(heard) ? 0 : completeTo));
+        for (ReceivedMessages heard : all) {
+            breaches.addAll(violations(heard, ended.contains(heard) ? 0 : completeTo));
         }
         return breaches;
     }
 
     /** Returns the violations in the messages of one watch. */
-    List<String> breaches(Heard heard, long completeTo) {
+    List<String> violations(ReceivedMessages heard, long completeTo) {
         List<String> breaches = new ArrayList<>();
         checkFilter(heard, breaches);
         checkOrdered(heard, breaches);
@@ -118,7 +119,7 @@ public final class WatchRules {
                 .toList();
     }
 
-    private static void checkFilter(Heard heard, List<String> breaches) {
+    private static void checkFilter(ReceivedMessages heard, List<String> breaches) {
         for (KeyEvent event : events(heard)) {
             if (!matches(heard.request(), event)) {
                 breaches.add("filter: unwanted " + event);
@@ -126,7 +127,7 @@ public final class WatchRules {
         }
     }
 
-    private static void checkOrdered(Heard heard, List<String> breaches) {
+    private static void checkOrdered(ReceivedMessages heard, List<String> breaches) {
         @Nullable KeyEvent last = null;
         for (KeyEvent event : events(heard)) {
             if (last != null && packed(event) < packed(last)) {
@@ -136,7 +137,7 @@ public final class WatchRules {
         }
     }
 
-    private static void checkUnique(Heard heard, List<String> breaches) {
+    private static void checkUnique(ReceivedMessages heard, List<String> breaches) {
         Set<List<Object>> seen = new HashSet<>();
         for (KeyEvent event : events(heard)) {
             if (!seen.add(List.of(revision(event), event.sub()))) {
@@ -145,7 +146,7 @@ public final class WatchRules {
         }
     }
 
-    private static void checkAtomic(Heard heard, List<String> breaches) {
+    private static void checkAtomic(ReceivedMessages heard, List<String> breaches) {
         long last = -1;
         for (WatchMessage message : heard.messages()) {
             if (message instanceof WatchMessage.Events events) {
@@ -157,7 +158,7 @@ public final class WatchRules {
         }
     }
 
-    private static void checkBookmarkable(Heard heard, List<String> breaches) {
+    private static void checkBookmarkable(ReceivedMessages heard, List<String> breaches) {
         long progress = -1;
         long event = -1;
         for (WatchMessage message : heard.messages()) {
@@ -176,7 +177,7 @@ public final class WatchRules {
         }
     }
 
-    private void checkReliable(Heard heard, long completeTo, List<String> breaches) {
+    private void checkReliable(ReceivedMessages heard, long completeTo, List<String> breaches) {
         long last = Math.max(completeTo, lastRevision(heard));
         List<KeyEvent> wanted = wanted(heard, heard.firstRevision(), last);
         List<KeyEvent> got = events(heard).stream()
@@ -189,7 +190,7 @@ public final class WatchRules {
         }
     }
 
-    private void checkResumable(Heard heard, List<String> breaches) {
+    private void checkResumable(ReceivedMessages heard, List<String> breaches) {
         List<KeyEvent> got =
                 events(heard).stream().filter(event -> !mayBeGone(event)).toList();
         List<KeyEvent> wanted = wanted(heard, heard.firstRevision(), Long.MAX_VALUE);
@@ -201,20 +202,20 @@ public final class WatchRules {
         }
     }
 
-    private void checkIsCreate(Heard heard, List<String> breaches) {
+    private void checkIsCreate(ReceivedMessages heard, List<String> breaches) {
         for (KeyEvent event : events(heard)) {
             boolean create = !event.isDelete()
                     && event.kv().createRevision() == event.kv().modRevision();
-            KeyEvent truly = truly(event);
+            KeyEvent truly = trueEvent(event);
             if (truly != null && create != (truly.prevKv() == null) && eventsOfKeyWith(event) == 1) {
                 breaches.add("isCreate: " + event);
             }
         }
     }
 
-    private void checkPrevKv(Heard heard, List<String> breaches) {
+    private void checkPrevKv(ReceivedMessages heard, List<String> breaches) {
         for (KeyEvent event : events(heard)) {
-            KeyEvent truly = truly(event);
+            KeyEvent truly = trueEvent(event);
             boolean mayBeMissing = !heard.request().prevKv() || revision(event) <= compactRevision;
             KeyValue shown = event.prevKv();
             if (truly != null && !Objects.equals(shown, truly.prevKv()) && !(shown == null && mayBeMissing)) {
@@ -223,7 +224,7 @@ public final class WatchRules {
         }
     }
 
-    private void checkProtocol(Heard heard, List<String> breaches) {
+    private void checkProtocol(ReceivedMessages heard, List<String> breaches) {
         long known = heard.firstRevision() - 1;
         for (WatchMessage message : heard.messages()) {
             if (message instanceof WatchMessage.Events events) {
@@ -244,7 +245,7 @@ public final class WatchRules {
         }
     }
 
-    private List<KeyEvent> wanted(Heard heard, long from, long to) {
+    private List<KeyEvent> wanted(ReceivedMessages heard, long from, long to) {
         List<KeyEvent> wanted = new ArrayList<>();
         if (from <= to) {
             for (List<KeyEvent> events : truth.subMap(from, true, to, true).values()) {
@@ -258,7 +259,7 @@ public final class WatchRules {
         return wanted;
     }
 
-    private @Nullable KeyEvent truly(KeyEvent event) {
+    private @Nullable KeyEvent trueEvent(KeyEvent event) {
         return truth.getOrDefault(revision(event), List.of()).stream()
                 .filter(candidate -> candidate.sub() == event.sub()
                         && candidate.kv().key().equals(event.kv().key()))
@@ -284,7 +285,7 @@ public final class WatchRules {
         return request.keys().contains(event.kv().key()) && !(event.isDelete() ? request.noDelete() : request.noPut());
     }
 
-    private static List<KeyEvent> events(Heard heard) {
+    private static List<KeyEvent> events(ReceivedMessages heard) {
         List<KeyEvent> events = new ArrayList<>();
         for (WatchMessage message : heard.messages()) {
             if (message instanceof WatchMessage.Events said) {
@@ -294,7 +295,7 @@ public final class WatchRules {
         return events;
     }
 
-    private static long lastRevision(Heard heard) {
+    private static long lastRevision(ReceivedMessages heard) {
         long last = 0;
         for (WatchMessage message : heard.messages()) {
             if (message instanceof WatchMessage.Events events) {

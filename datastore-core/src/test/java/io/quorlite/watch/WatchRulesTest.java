@@ -39,7 +39,7 @@ class WatchRulesTest {
 
     @Test
     void acceptsAGoodWatch() {
-        assertThat(rules.breachesOfStream(List.of(REQUEST), good, 5)).isEmpty();
+        assertThat(rules.violationsOfStream(List.of(REQUEST), good, 5)).isEmpty();
     }
 
     @Test
@@ -51,7 +51,8 @@ class WatchRulesTest {
     void filterRejectsAFilteredKind() {
         WatchRequest noDelete = new WatchRequest(REQUEST.keys(), 2, 0, true, false, true, false);
 
-        assertThat(rules.breachesOfStream(List.of(noDelete), good, 5)).anyMatch(breach -> breach.startsWith("filter"));
+        assertThat(rules.violationsOfStream(List.of(noDelete), good, 5))
+                .anyMatch(breach -> breach.startsWith("filter"));
     }
 
     @Test
@@ -75,7 +76,7 @@ class WatchRulesTest {
         said.set(3, events(5, event(5, 0)));
         said.add(events(5, event(5, 1)));
 
-        assertThat(rules.breachesOfStream(List.of(REQUEST), said, 5)).anyMatch(breach -> breach.startsWith("atomic"));
+        assertThat(rules.violationsOfStream(List.of(REQUEST), said, 5)).anyMatch(breach -> breach.startsWith("atomic"));
     }
 
     @Test
@@ -95,9 +96,9 @@ class WatchRulesTest {
 
     @Test
     void reliableRejectsAMissingEventAtTheEnd() {
-        assertThat(rules.breachesOfStream(List.of(REQUEST), good.subList(0, 3), 5))
+        assertThat(rules.violationsOfStream(List.of(REQUEST), good.subList(0, 3), 5))
                 .anyMatch(breach -> breach.startsWith("reliable"));
-        assertThat(rules.breachesOfStream(List.of(REQUEST), good.subList(0, 3), 4))
+        assertThat(rules.violationsOfStream(List.of(REQUEST), good.subList(0, 3), 4))
                 .isEmpty();
     }
 
@@ -154,14 +155,14 @@ class WatchRulesTest {
         List<WatchMessage> said = new ArrayList<>(good);
         said.set(3, events(5, changed(event(5, 0), event -> new KeyEvent(event.kv(), event.sub(), null)), event(5, 1)));
 
-        assertThat(compacted.breachesOfStream(List.of(REQUEST), said, 5)).isEmpty();
+        assertThat(compacted.violationsOfStream(List.of(REQUEST), said, 5)).isEmpty();
     }
 
     @Test
     void protocolRejectsUnknownWatchAndMissingResponse() {
-        assertThat(rules.breachesOfStream(List.of(REQUEST), good.subList(1, 4), 5))
+        assertThat(rules.violationsOfStream(List.of(REQUEST), good.subList(1, 4), 5))
                 .anyMatch(breach -> breach.startsWith("protocol"));
-        assertThat(rules.breachesOfStream(List.of(REQUEST, REQUEST), good, 5))
+        assertThat(rules.violationsOfStream(List.of(REQUEST, REQUEST), good, 5))
                 .anyMatch(breach -> breach.startsWith("protocol"));
     }
 
@@ -171,7 +172,7 @@ class WatchRulesTest {
         List<WatchMessage> said = new ArrayList<>(good.subList(0, 3));
         said.add(new WatchMessage.Compacted(0, 5));
 
-        assertThat(compacted.breachesOfStream(List.of(REQUEST), said, 5))
+        assertThat(compacted.violationsOfStream(List.of(REQUEST), said, 5))
                 .anyMatch(breach -> breach.startsWith("protocol"));
     }
 
@@ -179,7 +180,7 @@ class WatchRulesTest {
         List<WatchMessage> said = new ArrayList<>(good);
         said.set(at, instead);
 
-        assertThat(rules.breachesOfStream(List.of(REQUEST), said, 5)).anyMatch(breach -> breach.startsWith(rule));
+        assertThat(rules.violationsOfStream(List.of(REQUEST), said, 5)).anyMatch(breach -> breach.startsWith(rule));
     }
 
     private void commit(@Nullable String... keysAndValues) {

@@ -40,7 +40,7 @@ final class WatchSimulation {
         WatchLimits limits = new WatchLimits(
                 8, 25, 1 + random.nextInt(4), 1 + random.nextInt(60), 1 + random.nextInt(6), 1 + random.nextInt(3));
         hub = new WatchHub(store, tasks::add, limits, 1);
-        store.aroundReads(this::meanwhile);
+        store.aroundReads(this::stepDuringRead);
     }
 
     List<String> run(int steps) {
@@ -48,11 +48,11 @@ final class WatchSimulation {
             step();
         }
         settle();
-        return breaches();
+        return violations();
     }
 
     /** Runs random steps during a catch-up read. Called before and after the rows are read. */
-    private void meanwhile() {
+    private void stepDuringRead() {
         if (nesting < NESTING_MAX) {
             nesting++;
             for (int i = random.nextInt(4); i > 0; i--) {
@@ -147,10 +147,10 @@ final class WatchSimulation {
         } else if (dice < 60) {
             client.stream.requestProgress();
         } else if (dice < 75) {
-            client.sink.setRoom(random.nextInt(3));
+            client.sink.setCapacity(random.nextInt(3));
             client.stream.sinkReady();
         } else if (dice < 97) {
-            client.sink.setRoom(Long.MAX_VALUE);
+            client.sink.setCapacity(Long.MAX_VALUE);
             client.stream.sinkReady();
         } else {
             client.stream.close();
@@ -193,7 +193,7 @@ final class WatchSimulation {
     private void settle() {
         store.aroundReads(() -> {});
         for (Client client : clients) {
-            client.sink.setRoom(Long.MAX_VALUE);
+            client.sink.setCapacity(Long.MAX_VALUE);
             client.stream.sinkReady();
         }
         while (!tasks.isEmpty()) {
@@ -201,13 +201,13 @@ final class WatchSimulation {
         }
     }
 
-    private List<String> breaches() {
+    private List<String> violations() {
         List<String> breaches = new ArrayList<>();
         WatchRules rules = new WatchRules(store.truth(), store.compactRevision());
         for (Client client : clients) {
-            breaches.addAll(client.sink.complaints());
+            breaches.addAll(client.sink.violations());
             breaches.addAll(
-                    rules.breachesOfStream(client.requests, client.sink.messages(), client.closed ? 0 : published));
+                    rules.violationsOfStream(client.requests, client.sink.messages(), client.closed ? 0 : published));
         }
         WatchStats stats = hub.stats();
         if (stats.slowWatchers() != 0) {

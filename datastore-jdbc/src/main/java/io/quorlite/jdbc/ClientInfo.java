@@ -19,9 +19,9 @@ final class ClientInfo {
     static final String READ_LEVEL = "readLevel";
     static final String TRANSACTION_MODE = "transactionMode";
 
-    private final Conversation conversation;
+    private final TransactionState conversation;
 
-    ClientInfo(Conversation conversation) {
+    ClientInfo(TransactionState conversation) {
         this.conversation = conversation;
     }
 

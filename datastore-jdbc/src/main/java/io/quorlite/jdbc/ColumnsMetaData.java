@@ -28,7 +28,7 @@ final class ColumnsMetaData implements ResultSetMetaData {
 
     private Column column(int number) throws SQLException {
         if (number < 1 || number > columns.size()) {
-            throw Failures.of(
+            throw SqlExceptions.of(
                     Condition.PARAMETERS,
                     "column index " + number + " is out of range: the column count is " + columns.size());
         }

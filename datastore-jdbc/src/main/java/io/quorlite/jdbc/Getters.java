@@ -1,6 +1,6 @@
 package io.quorlite.jdbc;
 
-import io.quorlite.jdbc.value.Moments;
+import io.quorlite.jdbc.value.DateTimes;
 import io.quorlite.jdbc.value.Storage;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ interface Getters extends ResultSet {
     @Nullable Object value(int column) throws SQLException;
 
     /** Returns the exception for a value that cannot be converted to {@code type}. */
-    static SQLException notA(String type, @Nullable Object value) {
+    static SQLException conversionError(String type, @Nullable Object value) {
         String text = String.valueOf(Storage.toText(value));
         String shown = text.length() > 40 ? text.substring(0, 40) + "…" : text;
         return new SQLDataException("cannot convert \"" + shown + "\" to " + type, "22018");
@@ -88,7 +88,7 @@ interface Getters extends ResultSet {
         try {
             return text == null ? null : new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw notA("a number", text);
+            throw conversionError("a number", text);
         }
     }
 
@@ -104,30 +104,30 @@ interface Getters extends ResultSet {
         return Storage.toBytes(value(column));
     }
 
-    private @Nullable Timestamp moment(int column, @Nullable Calendar calendar) throws SQLException {
+    private @Nullable Timestamp timestamp(int column, @Nullable Calendar calendar) throws SQLException {
         Object value = value(column);
         try {
-            return Moments.timestamp(value, calendar == null ? TimeZone.getDefault() : calendar.getTimeZone());
+            return DateTimes.timestamp(value, calendar == null ? TimeZone.getDefault() : calendar.getTimeZone());
         } catch (DateTimeException e) {
-            throw notA("a date or time", value);
+            throw conversionError("a date or time", value);
         }
     }
 
     @Override
     default @Nullable Date getDate(int column, @Nullable Calendar calendar) throws SQLException {
-        Timestamp moment = moment(column, calendar);
+        Timestamp moment = timestamp(column, calendar);
         return moment == null ? null : new Date(moment.getTime());
     }
 
     @Override
     default @Nullable Time getTime(int column, @Nullable Calendar calendar) throws SQLException {
-        Timestamp moment = moment(column, calendar);
+        Timestamp moment = timestamp(column, calendar);
         return moment == null ? null : new Time(moment.getTime());
     }
 
     @Override
     default @Nullable Timestamp getTimestamp(int column, @Nullable Calendar calendar) throws SQLException {
-        return moment(column, calendar);
+        return timestamp(column, calendar);
     }
 
     @Override
@@ -142,7 +142,7 @@ interface Getters extends ResultSet {
 
     @Override
     default @Nullable Timestamp getTimestamp(int column) throws SQLException {
-        return moment(column, null);
+        return timestamp(column, null);
     }
 
     @Override
@@ -212,27 +212,27 @@ interface Getters extends ResultSet {
         try {
             return text == null ? null : new URL(text);
         } catch (MalformedURLException e) {
-            throw notA("a URL", text);
+            throw conversionError("a URL", text);
         }
     }
 
     @Override
     default Array getArray(int column) throws SQLException {
-        throw Failures.unsupported("SQLite has no arrays; use json_each()");
+        throw SqlExceptions.unsupported("SQLite has no arrays; use json_each()");
     }
 
     @Override
     default Ref getRef(int column) throws SQLException {
-        throw Failures.unsupported("SQLite does not support the REF type");
+        throw SqlExceptions.unsupported("SQLite does not support the REF type");
     }
 
     @Override
     default RowId getRowId(int column) throws SQLException {
-        throw Failures.unsupported("RowId is not supported; select rowid and read it with getLong()");
+        throw SqlExceptions.unsupported("RowId is not supported; select rowid and read it with getLong()");
     }
 
     @Override
     default SQLXML getSQLXML(int column) throws SQLException {
-        throw Failures.unsupported("SQLite has no XML type; use getString()");
+        throw SqlExceptions.unsupported("SQLite has no XML type; use getString()");
     }
 }

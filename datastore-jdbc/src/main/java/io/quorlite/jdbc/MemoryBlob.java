@@ -77,6 +77,6 @@ final class MemoryBlob implements Blob {
     }
 
     private static SQLException readOnly() {
-        return Failures.unsupported("this Blob is read-only; use an UPDATE statement to change the value");
+        return SqlExceptions.unsupported("this Blob is read-only; use an UPDATE statement to change the value");
     }
 }

@@ -87,6 +87,6 @@ final class MemoryClob implements NClob {
     }
 
     private static SQLException readOnly() {
-        return Failures.unsupported("this Clob is read-only; use an UPDATE statement to change the value");
+        return SqlExceptions.unsupported("this Clob is read-only; use an UPDATE statement to change the value");
     }
 }

@@ -24,9 +24,9 @@ final class NamedSavepoint implements Savepoint {
     /** Creates a savepoint in the connection's current transaction. */
     static NamedSavepoint set(SessionConnection connection, @Nullable String name) throws SQLException {
         if (connection.getAutoCommit()) {
-            throw Failures.of(Condition.OTHER, "a savepoint needs a transaction; call setAutoCommit(false) first");
+            throw SqlExceptions.of(Condition.OTHER, "a savepoint needs a transaction; call setAutoCommit(false) first");
         }
-        Conversation conversation = connection.conversation();
+        TransactionState conversation = connection.transactionState();
         NamedSavepoint savepoint = new NamedSavepoint(conversation.nextSavepoint(), conversation.transaction(), name);
         savepoint.run(connection, "SAVEPOINT ");
         return savepoint;
@@ -36,7 +36,7 @@ final class NamedSavepoint implements Savepoint {
         if (savepoint instanceof NamedSavepoint own) {
             return own;
         }
-        throw Failures.of(Condition.OTHER, "the savepoint was created by another JDBC driver");
+        throw SqlExceptions.of(Condition.OTHER, "the savepoint was created by another JDBC driver");
     }
 
     void rollback(SessionConnection connection) throws SQLException {
@@ -48,18 +48,18 @@ final class NamedSavepoint implements Savepoint {
     }
 
     private void run(SessionConnection connection, String what) throws SQLException {
-        if (transaction != connection.conversation().transaction()) {
+        if (transaction != connection.transactionState().transaction()) {
             throw new SQLException("the savepoint is no longer valid: its transaction has ended", "3B001");
         }
         try (Statement statement = connection.createStatement()) {
-            statement.execute(what + Keys.quoted("savepoint " + number));
+            statement.execute(what + GeneratedKeys.quoted("savepoint " + number));
         }
     }
 
     @Override
     public int getSavepointId() throws SQLException {
         if (name != null) {
-            throw Failures.of(Condition.OTHER, "a named savepoint has no id; use getSavepointName()");
+            throw SqlExceptions.of(Condition.OTHER, "a named savepoint has no id; use getSavepointName()");
         }
         return number;
     }
@@ -67,7 +67,7 @@ final class NamedSavepoint implements Savepoint {
     @Override
     public String getSavepointName() throws SQLException {
         if (name == null) {
-            throw Failures.of(Condition.OTHER, "an unnamed savepoint has no name; use getSavepointId()");
+            throw SqlExceptions.of(Condition.OTHER, "an unnamed savepoint has no name; use getSavepointId()");
         }
         return name;
     }

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc;
 
-import io.quorlite.jdbc.value.Moments;
+import io.quorlite.jdbc.value.DateTimes;
 import io.quorlite.jdbc.value.Storage;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -39,10 +39,10 @@ final class ObjectTypes {
             Map.entry(String.class, Storage::toText),
             Map.entry(byte[].class, Storage::toBytes),
             Map.entry(Boolean.class, value -> Storage.toLong(value) != 0),
-            Map.entry(Byte.class, value -> (byte) whole(value, Byte.MIN_VALUE, Byte.MAX_VALUE)),
-            Map.entry(Short.class, value -> (short) whole(value, Short.MIN_VALUE, Short.MAX_VALUE)),
-            Map.entry(Integer.class, value -> (int) whole(value, Integer.MIN_VALUE, Integer.MAX_VALUE)),
-            Map.entry(Long.class, value -> whole(value, Long.MIN_VALUE, Long.MAX_VALUE)),
+            Map.entry(Byte.class, value -> (byte) integer(value, Byte.MIN_VALUE, Byte.MAX_VALUE)),
+            Map.entry(Short.class, value -> (short) integer(value, Short.MIN_VALUE, Short.MAX_VALUE)),
+            Map.entry(Integer.class, value -> (int) integer(value, Integer.MIN_VALUE, Integer.MAX_VALUE)),
+            Map.entry(Long.class, value -> integer(value, Long.MIN_VALUE, Long.MAX_VALUE)),
             Map.entry(Float.class, value -> number(value).floatValue()),
             Map.entry(Double.class, value -> number(value).doubleValue()),
             Map.entry(BigDecimal.class, ObjectTypes::decimal),
@@ -50,25 +50,26 @@ final class ObjectTypes {
             Map.entry(UUID.class, value -> UUID.fromString(value.toString())),
             Map.entry(Blob.class, value -> new MemoryBlob(Objects.requireNonNull(Storage.toBytes(value)))),
             Map.entry(Clob.class, value -> new MemoryClob(String.valueOf(Storage.toText(value)))),
-            Map.entry(Timestamp.class, ObjectTypes::moment),
-            Map.entry(java.util.Date.class, ObjectTypes::moment),
-            Map.entry(Date.class, value -> map(moment(value), moment -> new Date(moment.getTime()))),
-            Map.entry(Time.class, value -> map(moment(value), moment -> new Time(moment.getTime()))),
-            Map.entry(LocalDateTime.class, Moments::local),
-            Map.entry(LocalDate.class, value -> map(Moments.local(value), LocalDateTime::toLocalDate)),
-            Map.entry(LocalTime.class, value -> map(Moments.local(value), LocalDateTime::toLocalTime)),
-            Map.entry(Instant.class, value -> map(moment(value), Timestamp::toInstant)),
-            Map.entry(ZonedDateTime.class, value -> map(moment(value), ObjectTypes::here)),
+            Map.entry(Timestamp.class, ObjectTypes::timestamp),
+            Map.entry(java.util.Date.class, ObjectTypes::timestamp),
+            Map.entry(Date.class, value -> map(timestamp(value), moment -> new Date(moment.getTime()))),
+            Map.entry(Time.class, value -> map(timestamp(value), moment -> new Time(moment.getTime()))),
+            Map.entry(LocalDateTime.class, DateTimes::local),
+            Map.entry(LocalDate.class, value -> map(DateTimes.local(value), LocalDateTime::toLocalDate)),
+            Map.entry(LocalTime.class, value -> map(DateTimes.local(value), LocalDateTime::toLocalTime)),
+            Map.entry(Instant.class, value -> map(timestamp(value), Timestamp::toInstant)),
+            Map.entry(ZonedDateTime.class, value -> map(timestamp(value), ObjectTypes::inDefaultZone)),
             Map.entry(
                     OffsetDateTime.class,
-                    value -> map(moment(value), moment -> here(moment).toOffsetDateTime())));
+                    value -> map(
+                            timestamp(value), moment -> inDefaultZone(moment).toOffsetDateTime())));
 
     private ObjectTypes() {}
 
     static @Nullable Object as(@Nullable Object value, Class<?> type) throws SQLException {
         Conversion conversion = KNOWN.get(type);
         if (conversion == null) {
-            throw Failures.unsupported("conversion to " + type.getName() + " is not supported");
+            throw SqlExceptions.unsupported("conversion to " + type.getName() + " is not supported");
         }
         if (value == null) {
             return null;
@@ -76,7 +77,7 @@ final class ObjectTypes {
         try {
             return conversion.of(value);
         } catch (DateTimeException | IllegalArgumentException e) {
-            throw Getters.notA(type.getSimpleName(), value);
+            throw Getters.conversionError(type.getSimpleName(), value);
         }
     }
 
@@ -85,7 +86,7 @@ final class ObjectTypes {
     }
 
     /** Truncates a value to an integer, and checks that it is within the range. */
-    private static long whole(Object value, long least, long most) {
+    private static long integer(Object value, long least, long most) {
         if (value instanceof Long number && number >= least && number <= most) {
             return number;
         }
@@ -100,11 +101,11 @@ final class ObjectTypes {
         return new BigDecimal(String.valueOf(Storage.toText(value)));
     }
 
-    private static @Nullable Timestamp moment(Object value) {
-        return Moments.timestamp(value, TimeZone.getDefault());
+    private static @Nullable Timestamp timestamp(Object value) {
+        return DateTimes.timestamp(value, TimeZone.getDefault());
     }
 
-    private static ZonedDateTime here(Timestamp moment) {
+    private static ZonedDateTime inDefaultZone(Timestamp moment) {
         return moment.toInstant().atZone(ZoneId.systemDefault());
     }
 

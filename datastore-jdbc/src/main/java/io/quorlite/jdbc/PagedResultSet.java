@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A forward-only result set that fetches its rows page by page. {@link Getters} converts the values to Java types. */
-final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
+final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
     private final @Nullable SessionStatement statement;
     private final List<Column> columns;
     private final RowCursor rows;
@@ -44,13 +44,13 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
     public @Nullable Object value(int column) throws SQLException {
         @Nullable Object[] row = rows.row();
         if (column < 1 || column > columns.size()) {
-            throw Failures.of(
+            throw SqlExceptions.of(
                     Condition.PARAMETERS,
                     "column index " + column + " is out of range: the column count is " + columns.size());
         }
         if (row.length < column) {
             open();
-            throw Failures.of(
+            throw SqlExceptions.of(
                     Condition.CURSOR_ENDED,
                     "the result set is not positioned on a row; call next() and check that it returns true");
         }
@@ -114,7 +114,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
 
     private void open() throws SQLException {
         if (closed) {
-            throw Failures.of(Condition.CURSOR_ENDED, "the result set is closed");
+            throw SqlExceptions.of(Condition.CURSOR_ENDED, "the result set is closed");
         }
     }
 
@@ -125,7 +125,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
 
     @Override
     public boolean isBeforeFirst() throws SQLException {
-        return !rows.finished() && rows.number() == 0 && rows.another();
+        return !rows.finished() && rows.number() == 0 && rows.hasNext();
     }
 
     @Override
@@ -140,7 +140,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
 
     @Override
     public boolean isLast() throws SQLException {
-        return rows.number() > 0 && (rows.number() == rows.limit() || !rows.another());
+        return rows.number() > 0 && (rows.number() == rows.limit() || !rows.hasNext());
     }
 
     @Override
@@ -181,7 +181,7 @@ final class PagedResultSet implements Getters, ByLabel, ReadOnlyRows {
     @Override
     public void setFetchDirection(int direction) throws SQLException {
         if (direction != FETCH_FORWARD) {
-            throw Failures.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
+            throw SqlExceptions.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
         }
     }
 

@@ -53,9 +53,9 @@ public final class QuorliteDataSource implements DataSource {
     @Override
     public Connection getConnection() throws SQLException {
         try {
-            return new SessionConnection(new Conversation(database.open(), transactions), database.url());
+            return new SessionConnection(new TransactionState(database.open(), transactions), database.url());
         } catch (SessionException e) {
-            throw Failures.of(e);
+            throw SqlExceptions.of(e);
         }
     }
 
@@ -63,7 +63,7 @@ public final class QuorliteDataSource implements DataSource {
     @Override
     public Connection getConnection(@Nullable String user, @Nullable String password) throws SQLException {
         if (user != null && !user.isEmpty()) {
-            throw Failures.unsupported(
+            throw SqlExceptions.unsupported(
                     "per-connection credentials are not supported; call getConnection() without arguments");
         }
         return getConnection();

@@ -60,7 +60,7 @@ public final class QuorliteDriver implements Driver {
         } catch (IllegalArgumentException e) {
             throw new SQLException(e.getMessage(), Condition.UNREACHABLE.sqlState(), e);
         } catch (SessionException e) {
-            throw Failures.of(e);
+            throw SqlExceptions.of(e);
         }
     }
 

@@ -12,7 +12,7 @@ final class RowCursor {
     private static final @Nullable Object[] NO_ROW = {};
     private static final Page NO_PAGE = new Page(List.of(), Page.END);
 
-    private final @Nullable Conversation conversation;
+    private final @Nullable TransactionState conversation;
     private final Object owner;
     private final Iterator<Rows> following;
     private final long limit;
@@ -30,7 +30,7 @@ final class RowCursor {
      * @param owner the statement that may cancel a fetch
      * @param limit the maximum number of rows; 0 for no limit
      */
-    RowCursor(@Nullable Conversation conversation, Object owner, List<Rows> results, int pageRows, long limit) {
+    RowCursor(@Nullable TransactionState conversation, Object owner, List<Rows> results, int pageRows, long limit) {
         this.conversation = conversation;
         this.owner = owner;
         this.following = results.iterator();
@@ -40,7 +40,7 @@ final class RowCursor {
 
     /** Advances to the next row. Returns false if there is none. */
     boolean next() throws SQLException {
-        finished = finished || number >= limit || !another();
+        finished = finished || number >= limit || !hasNext();
         if (finished) {
             row = NO_ROW;
             return false;
@@ -51,7 +51,7 @@ final class RowCursor {
     }
 
     /** Returns whether another row follows the current one, fetching the next page if necessary. */
-    boolean another() throws SQLException {
+    boolean hasNext() throws SQLException {
         while (next >= page.rows().size()) {
             if (!page.last() && conversation != null) {
                 page = conversation.fetch(owner, page.cursor(), pageRows);

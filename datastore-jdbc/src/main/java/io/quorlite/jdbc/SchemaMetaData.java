@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The {@code DatabaseMetaData} of a connection. Each schema lookup is one query over SQLite's schema table and pragma
  * functions. SQLite has no catalogs or schemas, so those arguments are ignored.
  */
-final class SchemaMetaData implements SqliteAbilities, SqliteNames, NothingThere {
+final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMetaData {
     private static final int NO_LIMIT = 2_000_000_000;
 
     /** A subquery that lists tables and views with their JDBC table type. */

@@ -22,21 +22,21 @@ import java.util.Properties;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The JDBC {@code Connection}, which delegates transaction handling to a {@link Conversation}. */
+/** The JDBC {@code Connection}, which delegates transaction handling to a {@link TransactionState}. */
 final class SessionConnection implements Connection {
-    private final Conversation conversation;
+    private final TransactionState transactionState;
     private final String url;
     private final ClientInfo clientInfo;
     private volatile int networkTimeoutMillis;
 
-    SessionConnection(Conversation conversation, String url) {
-        this.conversation = conversation;
+    SessionConnection(TransactionState transactionState, String url) {
+        this.transactionState = transactionState;
         this.url = url;
-        this.clientInfo = new ClientInfo(conversation);
+        this.clientInfo = new ClientInfo(transactionState);
     }
 
-    Conversation conversation() {
-        return conversation;
+    TransactionState transactionState() {
+        return transactionState;
     }
 
     String url() {
@@ -45,33 +45,33 @@ final class SessionConnection implements Connection {
 
     @Override
     public Statement createStatement() throws SQLException {
-        conversation.open();
-        return new SessionStatement(this, conversation);
+        transactionState.requireOpen();
+        return new SessionStatement(this, transactionState);
     }
 
-    private PreparedStatement prepare(String sql, Keys keys) throws SQLException {
-        conversation.open();
-        return new SessionPreparedStatement(this, conversation, sql, keys);
+    private PreparedStatement prepare(String sql, GeneratedKeys keys) throws SQLException {
+        transactionState.requireOpen();
+        return new SessionPreparedStatement(this, transactionState, sql, keys);
     }
 
     @Override
     public PreparedStatement prepareStatement(String sql) throws SQLException {
-        return prepare(sql, Keys.NONE);
+        return prepare(sql, GeneratedKeys.NONE);
     }
 
     @Override
     public PreparedStatement prepareStatement(String sql, int wanted) throws SQLException {
-        return prepare(sql, Keys.of(wanted));
+        return prepare(sql, GeneratedKeys.of(wanted));
     }
 
     @Override
     public PreparedStatement prepareStatement(String sql, int[] columns) throws SQLException {
-        return prepare(sql, Keys.ROWIDS);
+        return prepare(sql, GeneratedKeys.ROWIDS);
     }
 
     @Override
     public PreparedStatement prepareStatement(String sql, String[] columns) throws SQLException {
-        return prepare(sql, Keys.of(columns));
+        return prepare(sql, GeneratedKeys.of(columns));
     }
 
     @Override
@@ -99,20 +99,20 @@ final class SessionConnection implements Connection {
 
     private static void forwardOnly(int type, int concurrency, int holdability) throws SQLException {
         if (type != ResultSet.TYPE_FORWARD_ONLY || concurrency != ResultSet.CONCUR_READ_ONLY) {
-            throw Failures.unsupported("only TYPE_FORWARD_ONLY and CONCUR_READ_ONLY result sets are supported");
+            throw SqlExceptions.unsupported("only TYPE_FORWARD_ONLY and CONCUR_READ_ONLY result sets are supported");
         }
         closedAtCommit(holdability);
     }
 
     private static void closedAtCommit(int holdability) throws SQLException {
         if (holdability != ResultSet.CLOSE_CURSORS_AT_COMMIT) {
-            throw Failures.unsupported("only the holdability CLOSE_CURSORS_AT_COMMIT is supported");
+            throw SqlExceptions.unsupported("only the holdability CLOSE_CURSORS_AT_COMMIT is supported");
         }
     }
 
     @Override
     public CallableStatement prepareCall(String sql) throws SQLException {
-        throw Failures.unsupported("SQLite has no stored procedures");
+        throw SqlExceptions.unsupported("SQLite has no stored procedures");
     }
 
     @Override
@@ -132,23 +132,23 @@ final class SessionConnection implements Connection {
 
     @Override
     public boolean getAutoCommit() throws SQLException {
-        conversation.open();
-        return conversation.autoCommit();
+        transactionState.requireOpen();
+        return transactionState.autoCommit();
     }
 
     @Override
     public void setAutoCommit(boolean on) throws SQLException {
-        conversation.autoCommit(on);
+        transactionState.autoCommit(on);
     }
 
     @Override
     public void commit() throws SQLException {
-        conversation.commit();
+        transactionState.commit();
     }
 
     @Override
     public void rollback() throws SQLException {
-        conversation.rollback();
+        transactionState.rollback();
     }
 
     @Override
@@ -173,18 +173,18 @@ final class SessionConnection implements Connection {
 
     @Override
     public boolean isReadOnly() throws SQLException {
-        conversation.open();
-        return conversation.next().readOnly();
+        transactionState.requireOpen();
+        return transactionState.next().readOnly();
     }
 
     @Override
     public void setReadOnly(boolean on) throws SQLException {
-        conversation.next(conversation.next().readOnly(on));
+        transactionState.next(transactionState.next().readOnly(on));
     }
 
     @Override
     public int getTransactionIsolation() throws SQLException {
-        conversation.open();
+        transactionState.requireOpen();
         return TRANSACTION_SERIALIZABLE;
     }
 
@@ -194,18 +194,18 @@ final class SessionConnection implements Connection {
      */
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
-        conversation.open();
+        transactionState.requireOpen();
         if (level != TRANSACTION_READ_UNCOMMITTED
                 && level != TRANSACTION_READ_COMMITTED
                 && level != TRANSACTION_REPEATABLE_READ
                 && level != TRANSACTION_SERIALIZABLE) {
-            throw Failures.unsupported("unsupported transaction isolation level " + level);
+            throw SqlExceptions.unsupported("unsupported transaction isolation level " + level);
         }
     }
 
     @Override
     public DatabaseMetaData getMetaData() throws SQLException {
-        conversation.open();
+        transactionState.requireOpen();
         return new SchemaMetaData(this);
     }
 
@@ -214,19 +214,19 @@ final class SessionConnection implements Connection {
         if (timeoutSeconds < 0) {
             throw new SQLException("the timeout must not be negative: " + timeoutSeconds, "22003");
         }
-        return conversation.answers((int) Math.min(timeoutSeconds * 1000L, Integer.MAX_VALUE));
+        return transactionState.isValid((int) Math.min(timeoutSeconds * 1000L, Integer.MAX_VALUE));
     }
 
     @Override
     public void close() {
-        if (!conversation.closed()) {
-            conversation.close();
+        if (!transactionState.closed()) {
+            transactionState.close();
         }
     }
 
     @Override
     public boolean isClosed() {
-        return conversation.closed();
+        return transactionState.closed();
     }
 
     @Override
@@ -245,12 +245,12 @@ final class SessionConnection implements Connection {
      */
     @Override
     public void setNetworkTimeout(@Nullable Executor executor, int millis) throws SQLException {
-        conversation.open();
+        transactionState.requireOpen();
         if (millis < 0) {
             throw new SQLException("the network timeout must not be negative: " + millis, "22003");
         }
         networkTimeoutMillis = millis;
-        conversation.session().giveUpAfter(millis);
+        transactionState.session().giveUpAfter(millis);
     }
 
     @Override
@@ -308,7 +308,7 @@ final class SessionConnection implements Connection {
     @Override
     public void setTypeMap(Map<String, Class<?>> types) throws SQLException {
         if (!types.isEmpty()) {
-            throw Failures.unsupported("type maps are not supported: SQLite has no user-defined types");
+            throw SqlExceptions.unsupported("type maps are not supported: SQLite has no user-defined types");
         }
     }
 
@@ -322,42 +322,42 @@ final class SessionConnection implements Connection {
 
     @Override
     public Blob createBlob() throws SQLException {
-        throw Failures.unsupported("createBlob() is not supported; use setBytes() or setBinaryStream()");
+        throw SqlExceptions.unsupported("createBlob() is not supported; use setBytes() or setBinaryStream()");
     }
 
     @Override
     public Clob createClob() throws SQLException {
-        throw Failures.unsupported("createClob() is not supported; use setString() or setCharacterStream()");
+        throw SqlExceptions.unsupported("createClob() is not supported; use setString() or setCharacterStream()");
     }
 
     @Override
     public NClob createNClob() throws SQLException {
-        throw Failures.unsupported("createNClob() is not supported; use setString() or setCharacterStream()");
+        throw SqlExceptions.unsupported("createNClob() is not supported; use setString() or setCharacterStream()");
     }
 
     @Override
     public SQLXML createSQLXML() throws SQLException {
-        throw Failures.unsupported("SQLite has no XML type; use setString()");
+        throw SqlExceptions.unsupported("SQLite has no XML type; use setString()");
     }
 
     @Override
     public Array createArrayOf(String type, Object[] elements) throws SQLException {
-        throw Failures.unsupported("SQLite has no arrays; use JSON and json_each()");
+        throw SqlExceptions.unsupported("SQLite has no arrays; use JSON and json_each()");
     }
 
     @Override
     public Struct createStruct(String type, Object[] attributes) throws SQLException {
-        throw Failures.unsupported("SQLite does not support the STRUCT type");
+        throw SqlExceptions.unsupported("SQLite does not support the STRUCT type");
     }
 
     /** Unwraps this connection or its {@link io.quorlite.jdbc.session.Session}. */
     @Override
     public <T> T unwrap(Class<T> type) throws SQLException {
-        return Wrapped.unwrap(type.isInstance(this) ? this : conversation.session(), type);
+        return Wrapped.unwrap(type.isInstance(this) ? this : transactionState.session(), type);
     }
 
     @Override
     public boolean isWrapperFor(Class<?> type) {
-        return type.isInstance(this) || type.isInstance(conversation.session());
+        return type.isInstance(this) || type.isInstance(transactionState.session());
     }
 }

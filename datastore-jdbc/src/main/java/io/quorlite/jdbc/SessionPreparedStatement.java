@@ -22,11 +22,12 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     private static final Object UNSET = new Object();
 
     private final String sql;
-    private final Keys keys;
+    private final GeneratedKeys keys;
     private @Nullable Object[] parameters = {};
     private List<@Nullable Object[]> batch = new ArrayList<>();
 
-    SessionPreparedStatement(SessionConnection connection, Conversation conversation, String sql, Keys keys) {
+    SessionPreparedStatement(
+            SessionConnection connection, TransactionState conversation, String sql, GeneratedKeys keys) {
         super(connection, conversation);
         this.sql = sql;
         this.keys = keys;
@@ -34,9 +35,9 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
 
     @Override
     public void set(int parameter, @Nullable Object value) throws SQLException {
-        open();
+        requireOpen();
         if (parameter < 1 || parameter > MAX_PARAMETERS) {
-            throw Failures.of(
+            throw SqlExceptions.of(
                     Condition.PARAMETERS,
                     "parameter index " + parameter + " is out of range: it must be between 1 and " + MAX_PARAMETERS);
         }
@@ -51,7 +52,8 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     private @Nullable Object[] values() throws SQLException {
         for (int i = 0; i < parameters.length; i++) {
             if (parameters[i] == UNSET) {
-                throw Failures.of(Condition.PARAMETERS, "parameter " + (i + 1) + " is not set; use setNull() for NULL");
+                throw SqlExceptions.of(
+                        Condition.PARAMETERS, "parameter " + (i + 1) + " is not set; use setNull() for NULL");
             }
         }
         return parameters.clone();
@@ -59,7 +61,7 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
 
     @Override
     public void clearParameters() throws SQLException {
-        open();
+        requireOpen();
         parameters = new Object[0];
     }
 
@@ -88,13 +90,13 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
 
     @Override
     public void addBatch() throws SQLException {
-        open();
+        requireOpen();
         batch.add(values());
     }
 
     @Override
     public void clearBatch() throws SQLException {
-        open();
+        requireOpen();
         batch = new ArrayList<>();
     }
 
@@ -106,17 +108,17 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     }
 
     @Override
-    boolean execute(String other, Keys wanted) throws SQLException {
-        throw hasItsOwn();
+    boolean execute(String other, GeneratedKeys wanted) throws SQLException {
+        throw sqlNotAllowed();
     }
 
     @Override
     public void addBatch(String other) throws SQLException {
-        throw hasItsOwn();
+        throw sqlNotAllowed();
     }
 
-    private static SQLException hasItsOwn() {
-        return Failures.of(
+    private static SQLException sqlNotAllowed() {
+        return SqlExceptions.of(
                 Condition.OTHER,
                 "cannot pass an SQL string to a PreparedStatement; use createStatement() to run other SQL");
     }
@@ -124,14 +126,14 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     /** Returns the result columns without executing the statement, or null if it has no result set. */
     @Override
     public @Nullable ResultSetMetaData getMetaData() throws SQLException {
-        open();
-        List<Column> columns = conversation.describe(sql).columns();
+        requireOpen();
+        List<Column> columns = transactionState.describe(sql).columns();
         return columns.isEmpty() ? null : new ColumnsMetaData(columns, () -> new Object[0]);
     }
 
     @Override
     public ParameterMetaData getParameterMetaData() throws SQLException {
-        open();
-        return new ParametersMetaData(() -> conversation.describe(sql).parameters());
+        requireOpen();
+        return new ParametersMetaData(() -> transactionState.describe(sql).parameters());
     }
 }

@@ -28,27 +28,27 @@ class SessionStatement extends StatementOptions {
     private static final String LAST_ROWID = "SELECT last_insert_rowid()";
     private static final Column ROWID = new Column("last_insert_rowid()", "INTEGER", null, true, true);
 
-    final Conversation conversation;
+    final TransactionState transactionState;
     private final SessionConnection connection;
     private List<Result> results = List.of();
     private int at; // index of the current result
-    private @Nullable PagedResultSet shown;
+    private @Nullable PagedResultSet currentResultSet;
     private @Nullable List<Rows> keys; // null if the generated keys are rowids
-    private String ran = "";
+    private String lastSql = "";
     private List<String> batch = new ArrayList<>();
 
-    SessionStatement(SessionConnection connection, Conversation conversation) {
+    SessionStatement(SessionConnection connection, TransactionState transactionState) {
         this.connection = connection;
-        this.conversation = conversation;
+        this.transactionState = transactionState;
     }
 
     /** Executes an SQL string, and replaces the previous results with its results. */
-    final void run(String sql, List<@Nullable Object[]> parameters, Keys wanted) throws SQLException {
-        open();
-        forget();
-        List<Result> all = execute(wanted.in(sql), parameters, firstPage(), wanted.wanted());
-        ran = sql;
-        if (wanted.returned(sql)) {
+    final void run(String sql, List<@Nullable Object[]> parameters, GeneratedKeys wanted) throws SQLException {
+        requireOpen();
+        discardResults();
+        List<Result> all = execute(wanted.withReturning(sql), parameters, firstPage(), wanted.wanted());
+        lastSql = sql;
+        if (wanted.addsReturning(sql)) {
             keys = all.stream().map(Result::rows).filter(Objects::nonNull).toList();
             results = all.stream()
                     .map(result -> new Result(null, result.changes(), result.insertedRowid()))
@@ -61,7 +61,7 @@ class SessionStatement extends StatementOptions {
     private List<Result> execute(String sql, List<@Nullable Object[]> parameters, int pageRows, boolean rowids)
             throws SQLException {
         int timeoutMillis = timeoutMillis(connection.getNetworkTimeout());
-        return conversation
+        return transactionState
                 .execute(this, sql, parameters, pageRows, timeoutMillis, rowids)
                 .all();
     }
@@ -77,7 +77,7 @@ class SessionStatement extends StatementOptions {
                 rows.add(new Object[] {result.insertedRowid()});
             }
         }
-        if (rows.isEmpty() && new Results(results).haveInserted(ran)) {
+        if (rows.isEmpty() && new Results(results).haveInserted(lastSql)) {
             Result last = execute(LAST_ROWID, NO_PARAMETERS, 1, false).get(0);
             rows.addAll(Objects.requireNonNull(last.rows()).first().rows());
         }
@@ -85,22 +85,22 @@ class SessionStatement extends StatementOptions {
     }
 
     /** Discards the unread results of the previous execution. */
-    private void forget() throws SQLException {
-        PagedResultSet open = shown;
-        shown = null;
+    private void discardResults() throws SQLException {
+        PagedResultSet open = currentResultSet;
+        currentResultSet = null;
         if (open != null) {
             open.close();
         }
         for (; at < results.size(); at++) {
             Rows rows = results.get(at).rows();
             if (rows != null && open == null) {
-                conversation.discard(rows.first().cursor());
+                transactionState.discard(rows.first().cursor());
             }
             open = null;
         }
         results = List.of();
         if (keys != null) {
-            keys.forEach(rows -> conversation.discard(rows.first().cursor()));
+            keys.forEach(rows -> transactionState.discard(rows.first().cursor()));
             keys = null;
         }
         at = 0;
@@ -122,7 +122,7 @@ class SessionStatement extends StatementOptions {
         }
         ResultSet rows = getResultSet();
         if (rows == null) {
-            throw Failures.of(
+            throw SqlExceptions.of(
                     Condition.OTHER,
                     "the statement was executed but returned no result set; use execute() or executeUpdate()");
         }
@@ -136,16 +136,16 @@ class SessionStatement extends StatementOptions {
 
     @Override
     public @Nullable ResultSet getResultSet() throws SQLException {
-        open();
+        requireOpen();
         Result result = current();
-        if (shown == null && result != null && result.rows() != null) {
-            shown = new PagedResultSet(this, result.rows().columns(), cursor(List.of(result.rows())));
+        if (currentResultSet == null && result != null && result.rows() != null) {
+            currentResultSet = new PagedResultSet(this, result.rows().columns(), cursor(List.of(result.rows())));
         }
-        return shown;
+        return currentResultSet;
     }
 
     private RowCursor cursor(List<Rows> rows) throws SQLException {
-        return new RowCursor(conversation, this, rows, pageRows(getFetchSize()), getMaxRows());
+        return new RowCursor(transactionState, this, rows, pageRows(getFetchSize()), getMaxRows());
     }
 
     @Override
@@ -160,14 +160,14 @@ class SessionStatement extends StatementOptions {
 
     @Override
     public boolean getMoreResults(int which) throws SQLException {
-        open();
+        requireOpen();
         if (which != CLOSE_CURRENT_RESULT) {
-            throw Failures.unsupported(
+            throw SqlExceptions.unsupported(
                     "only CLOSE_CURRENT_RESULT is supported: a statement has one open result set at a time");
         }
         getResultSet(); // so that its cursor is closed, too
-        PagedResultSet open = shown;
-        shown = null;
+        PagedResultSet open = currentResultSet;
+        currentResultSet = null;
         if (open != null) {
             open.close();
         }
@@ -186,47 +186,47 @@ class SessionStatement extends StatementOptions {
      */
     @Override
     public ResultSet getGeneratedKeys() throws SQLException {
-        open();
+        requireOpen();
         List<Rows> rows = keys == null ? rowids() : keys;
         keys = null;
         List<Column> columns = rows.isEmpty() ? List.of(ROWID) : rows.get(0).columns();
-        return new PagedResultSet(null, columns, new RowCursor(conversation, this, rows, Request.PAGE_ROWS, 0));
+        return new PagedResultSet(null, columns, new RowCursor(transactionState, this, rows, Request.PAGE_ROWS, 0));
     }
 
-    boolean execute(String sql, Keys wanted) throws SQLException {
+    boolean execute(String sql, GeneratedKeys wanted) throws SQLException {
         run(sql, NO_PARAMETERS, wanted);
         return hasRows();
     }
 
     @Override
     public final boolean execute(String sql) throws SQLException {
-        return execute(sql, Keys.NONE);
+        return execute(sql, GeneratedKeys.NONE);
     }
 
     @Override
     public final boolean execute(String sql, int wanted) throws SQLException {
-        return execute(sql, Keys.of(wanted));
+        return execute(sql, GeneratedKeys.of(wanted));
     }
 
     @Override
     public final boolean execute(String sql, int[] columns) throws SQLException {
-        return execute(sql, Keys.ROWIDS);
+        return execute(sql, GeneratedKeys.ROWIDS);
     }
 
     @Override
     public final boolean execute(String sql, String[] columns) throws SQLException {
-        return execute(sql, Keys.of(columns));
+        return execute(sql, GeneratedKeys.of(columns));
     }
 
     @Override
     public final ResultSet executeQuery(String sql) throws SQLException {
-        execute(sql, Keys.NONE);
+        execute(sql, GeneratedKeys.NONE);
         return query();
     }
 
     @Override
     public final long executeLargeUpdate(String sql) throws SQLException {
-        execute(sql, Keys.NONE);
+        execute(sql, GeneratedKeys.NONE);
         return changes();
     }
 
@@ -255,13 +255,13 @@ class SessionStatement extends StatementOptions {
 
     @Override
     public void addBatch(String sql) throws SQLException {
-        open();
+        requireOpen();
         batch.add(sql);
     }
 
     @Override
     public void clearBatch() throws SQLException {
-        open();
+        requireOpen();
         batch = new ArrayList<>();
     }
 
@@ -273,7 +273,7 @@ class SessionStatement extends StatementOptions {
         if (texts.isEmpty()) {
             return new long[0];
         }
-        runBatch(String.join("\n;\n", texts), NO_PARAMETERS, Keys.NONE, texts.size());
+        runBatch(String.join("\n;\n", texts), NO_PARAMETERS, GeneratedKeys.NONE, texts.size());
         long[] changes = new long[texts.size()];
         int result = 0;
         for (int i = 0; i < changes.length; i++) {
@@ -292,7 +292,8 @@ class SessionStatement extends StatementOptions {
     }
 
     /** Executes a batch, and returns the update count of each execution. */
-    final long[] runBatch(String sql, List<@Nullable Object[]> parameters, Keys wanted, int size) throws SQLException {
+    final long[] runBatch(String sql, List<@Nullable Object[]> parameters, GeneratedKeys wanted, int size)
+            throws SQLException {
         try {
             run(sql, parameters, wanted);
         } catch (SQLNonTransientConnectionException e) {
@@ -310,13 +311,13 @@ class SessionStatement extends StatementOptions {
 
     @Override
     public void cancel() throws SQLException {
-        open();
-        conversation.cancel(this);
+        requireOpen();
+        transactionState.cancel(this);
     }
 
     /** Handles the closing of one of this statement's result sets, for {@code closeOnCompletion()}. */
     final void closed(PagedResultSet result) throws SQLException {
-        if (result == shown && isCloseOnCompletion()) {
+        if (result == currentResultSet && isCloseOnCompletion()) {
             close();
         }
     }
@@ -325,14 +326,14 @@ class SessionStatement extends StatementOptions {
     public void close() throws SQLException {
         if (!isClosed()) {
             super.close();
-            forget();
+            discardResults();
         }
     }
 
     @Override
-    final void open() throws SQLException {
-        super.open();
-        conversation.open();
+    final void requireOpen() throws SQLException {
+        super.requireOpen();
+        transactionState.requireOpen();
     }
 
     @Override

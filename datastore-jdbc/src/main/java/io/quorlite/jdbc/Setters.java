@@ -263,21 +263,21 @@ interface Setters extends PreparedStatement {
 
     @Override
     default void setArray(int parameter, @Nullable Array value) throws SQLException {
-        throw Failures.unsupported("SQLite has no arrays; use JSON and json_each()");
+        throw SqlExceptions.unsupported("SQLite has no arrays; use JSON and json_each()");
     }
 
     @Override
     default void setRef(int parameter, @Nullable Ref value) throws SQLException {
-        throw Failures.unsupported("SQLite does not support the REF type");
+        throw SqlExceptions.unsupported("SQLite does not support the REF type");
     }
 
     @Override
     default void setRowId(int parameter, @Nullable RowId value) throws SQLException {
-        throw Failures.unsupported("RowId is not supported; pass the rowid with setLong()");
+        throw SqlExceptions.unsupported("RowId is not supported; pass the rowid with setLong()");
     }
 
     @Override
     default void setSQLXML(int parameter, @Nullable SQLXML value) throws SQLException {
-        throw Failures.unsupported("SQLite has no XML type; use setString()");
+        throw SqlExceptions.unsupported("SQLite has no XML type; use setString()");
     }
 }

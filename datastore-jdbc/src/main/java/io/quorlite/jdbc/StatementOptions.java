@@ -36,15 +36,16 @@ abstract class StatementOptions implements Statement {
         return shorter == Integer.MAX_VALUE ? 0 : (int) shorter;
     }
 
-    void open() throws SQLException {
+    void requireOpen() throws SQLException {
         if (closed) {
-            throw Failures.of(Condition.OTHER, "the statement is closed");
+            throw SqlExceptions.of(Condition.OTHER, "the statement is closed");
         }
     }
 
     private static int notNegative(int value, String what) throws SQLException {
         if (value < 0) {
-            throw Failures.of(Condition.OTHER, what + " must not be negative: " + value + "; use 0 for the default");
+            throw SqlExceptions.of(
+                    Condition.OTHER, what + " must not be negative: " + value + "; use 0 for the default");
         }
         return value;
     }
@@ -66,7 +67,7 @@ abstract class StatementOptions implements Statement {
 
     @Override
     public final void setMaxRows(int rows) throws SQLException {
-        open();
+        requireOpen();
         maxRows = notNegative(rows, "the maximum number of rows");
     }
 
@@ -77,7 +78,7 @@ abstract class StatementOptions implements Statement {
 
     @Override
     public final void setFetchSize(int rows) throws SQLException {
-        open();
+        requireOpen();
         fetchSize = notNegative(rows, "the fetch size");
     }
 
@@ -88,7 +89,7 @@ abstract class StatementOptions implements Statement {
 
     @Override
     public final void setQueryTimeout(int seconds) throws SQLException {
-        open();
+        requireOpen();
         timeoutSeconds = notNegative(seconds, "the query timeout");
     }
 
@@ -105,7 +106,7 @@ abstract class StatementOptions implements Statement {
 
     @Override
     public final void closeOnCompletion() throws SQLException {
-        open();
+        requireOpen();
         closeOnCompletion = true;
     }
 
@@ -139,7 +140,7 @@ abstract class StatementOptions implements Statement {
     @Override
     public final void setFetchDirection(int direction) throws SQLException {
         if (direction != ResultSet.FETCH_FORWARD) {
-            throw Failures.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
+            throw SqlExceptions.unsupported("only FETCH_FORWARD is supported: result sets are forward-only");
         }
     }
 

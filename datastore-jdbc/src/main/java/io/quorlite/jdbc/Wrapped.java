@@ -8,7 +8,7 @@ final class Wrapped {
 
     static <T> T unwrap(Object object, Class<T> type) throws SQLException {
         if (!type.isInstance(object)) {
-            throw Failures.unsupported("cannot unwrap " + object.getClass().getName() + " to " + type.getName());
+            throw SqlExceptions.unsupported("cannot unwrap " + object.getClass().getName() + " to " + type.getName());
         }
         return type.cast(object);
     }

@@ -2,7 +2,7 @@ package io.quorlite.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.jdbc.session.SqliteDatabase;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -182,7 +182,8 @@ class ConversionsTest {
         TimeZone zone = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:");
-                Connection ours = new QuorliteDataSource(new SqliteDatabase(temp.resolve("test.db"))).getConnection()) {
+                Connection ours =
+                        new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db"))).getConnection()) {
             for (String value : VALUES) {
                 for (Map.Entry<String, Getter> getter : getters().entrySet()) {
                     String expected = read(plain, value, getter.getValue());
@@ -254,7 +255,8 @@ class ConversionsTest {
         setters.add(statement -> statement.setCharacterStream(1, new StringReader("é😀x"), 3));
         setters.add(statement -> statement.setClob(1, new StringReader("é")));
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:");
-                Connection ours = new QuorliteDataSource(new SqliteDatabase(temp.resolve("test.db"))).getConnection()) {
+                Connection ours =
+                        new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db"))).getConnection()) {
             for (int i = 0; i < setters.size(); i++) {
                 assertThat(stored(ours, setters.get(i))).as("setter %s", i).isEqualTo(stored(plain, setters.get(i)));
             }

@@ -1,9 +1,9 @@
 package io.quorlite.jdbc;
 
 import io.quorlite.jdbc.session.DatabaseUrl;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ public final class FolderProvider implements SessionProvider {
     public @Nullable SessionSource find(DatabaseUrl url) {
         String folder = url.options().get("folder");
         return url.nodes().equals(List.of("test")) && folder != null
-                ? new SqliteDatabase(Path.of(folder, url.database() + ".db"))
+                ? new PlainSessionSource(Path.of(folder, url.database() + ".db"))
                 : null;
     }
 }

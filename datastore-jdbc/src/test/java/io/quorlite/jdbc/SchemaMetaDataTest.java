@@ -2,7 +2,7 @@ package io.quorlite.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.jdbc.session.SqliteDatabase;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -56,7 +56,7 @@ class SchemaMetaDataTest {
 
     @Test
     void schemaMetadataMatchesSqliteJdbc(@TempDir Path temp) throws SQLException {
-        SqliteDatabase database = new SqliteDatabase(temp.resolve("test.db"));
+        PlainSessionSource database = new PlainSessionSource(temp.resolve("test.db"));
         try (Connection ours = new QuorliteDataSource(database).getConnection();
                 Statement statement = ours.createStatement();
                 Connection plain = DriverManager.getConnection("jdbc:sqlite:" + database.file())) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.FailingDatabase;
-import io.quorlite.jdbc.session.SqliteDatabase;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class StatementsTest {
 
     @BeforeEach
     void open(@TempDir Path temp) throws SQLException {
-        connection = new QuorliteDataSource(new SqliteDatabase(temp.resolve("test.db"))).getConnection();
+        connection = new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db"))).getConnection();
         statement = connection.createStatement();
         statement.execute("CREATE TABLE t(a INTEGER PRIMARY KEY, b TEXT NOT NULL DEFAULT 'x' CHECK (b <> ''), c UNIQUE,"
                 + " d INTEGER REFERENCES t(a))");
@@ -196,7 +196,7 @@ class StatementsTest {
 
     @Test
     void batchWithUnknownOutcomeIsNotReportedAsFailed(@TempDir Path temp) throws SQLException {
-        FailingDatabase database = new FailingDatabase(new SqliteDatabase(temp.resolve("failing.db")));
+        FailingDatabase database = new FailingDatabase(new PlainSessionSource(temp.resolve("failing.db")));
         try (Connection other = new QuorliteDataSource(database).getConnection();
                 Statement batch = other.createStatement()) {
             batch.addBatch("CREATE TABLE t(a)");

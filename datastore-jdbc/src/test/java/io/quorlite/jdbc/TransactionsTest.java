@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.FailingDatabase;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -31,7 +31,7 @@ class TransactionsTest {
 
     @BeforeEach
     void open(@TempDir Path temp) throws SQLException {
-        database = new QuorliteDataSource(new SqliteDatabase(temp.resolve("test.db")));
+        database = new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db")));
         connection = database.getConnection();
         run(connection, "CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
     }

@@ -20,7 +20,7 @@ final class Network implements Closeable {
         }
     }
 
-    private final List<Door> doors = new ArrayList<>();
+    private final List<PeerProxy> proxies = new ArrayList<>();
     private final Map<Long, Integer> numbers = new HashMap<>(); // member numbers by member id
     private final Set<Pair> cut = new HashSet<>();
     private final Set<Integer> dead = new HashSet<>();
@@ -32,17 +32,17 @@ final class Network implements Closeable {
      */
     Network(int size) throws IOException {
         for (int number = 1; number <= size; number++) {
-            doors.add(new Door(this, number));
+            proxies.add(new PeerProxy(this, number));
         }
     }
 
     /** Returns a member's peer port, which stays the same across restarts. */
     int port(int number) {
-        return door(number).port();
+        return proxy(number).port();
     }
 
-    private Door door(int number) {
-        return doors.get(number - 1);
+    private PeerProxy proxy(int number) {
+        return proxies.get(number - 1);
     }
 
     /** Records that a member has started and listens on {@code listenPort}. */
@@ -51,7 +51,7 @@ final class Network implements Closeable {
             numbers.put(id, number);
             dead.remove(number);
         }
-        door(number).leadsTo(listenPort);
+        proxy(number).setTargetPort(listenPort);
     }
 
     /** Disconnects a member that has stopped, or that is about to be killed and must not notify its peers. */
@@ -60,8 +60,8 @@ final class Network implements Closeable {
             dead.add(number);
             notifyAll();
         }
-        door(number).leadsTo(0);
-        doors.forEach(Door::dropDead);
+        proxy(number).setTargetPort(0);
+        proxies.forEach(PeerProxy::dropDead);
     }
 
     synchronized void cut(int one, int other) {
@@ -78,13 +78,13 @@ final class Network implements Closeable {
     }
 
     /** Returns whether the member with {@code id} or the member {@code number} has stopped. */
-    synchronized boolean isOver(long id, int number) {
+    synchronized boolean isEitherStopped(long id, int number) {
         return dead.contains(number) || dead.contains(numbers.get(id));
     }
 
     /** Blocks until the member with {@code id} can reach the member {@code number}, or either has stopped. */
-    synchronized void awaitWay(long id, int number) throws InterruptedException {
-        while (!isOver(id, number) && isCut(numbers.getOrDefault(id, number), number)) {
+    synchronized void awaitReachable(long id, int number) throws InterruptedException {
+        while (!isEitherStopped(id, number) && isCut(numbers.getOrDefault(id, number), number)) {
             wait();
         }
     }
@@ -92,7 +92,7 @@ final class Network implements Closeable {
     @Override
     public void close() throws IOException {
         heal(); // releases blocked proxy threads
-        for (Door door : doors) {
+        for (PeerProxy door : proxies) {
             door.close();
         }
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class TestCluster implements AutoCloseable {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
     private static final int SIZE_MAX = 9;
 
     /**
@@ -223,8 +223,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Waits until all running members report the same hash of their key-value data. */
     public final void awaitEqual() {
-        await(
-                "all running members to report the same hash", () -> {
+        await("all running members to report the same hash", () -> {
             List<Optional<HashResult>> hashes = running().stream()
                     .map(one -> one.store().hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
                     .map(CompletableFuture::join)
@@ -243,7 +242,7 @@ public class TestCluster implements AutoCloseable {
                         + members().stream().map(TestMember::toString).collect(Collectors.joining("; ")));
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted while waiting for " + what, e);

@@ -23,21 +23,21 @@ final class AlarmService {
     private static final int LEADER_SECONDS_MAX = 2;
 
     private final Datastore store;
-    private final AccessGate gate;
+    private final AuthInterceptor gate;
     private final ProtoMapper mapper;
 
-    AlarmService(Datastore store, AccessGate gate, ProtoMapper mapper) {
+    AlarmService(Datastore store, AuthInterceptor gate, ProtoMapper mapper) {
         this.store = store;
         this.gate = gate;
         this.mapper = mapper;
     }
 
-    void answer(AlarmRequest request, StreamObserver<AlarmResponse> client) {
+    void handle(AlarmRequest request, StreamObserver<AlarmResponse> client) {
         switch (request.getAction()) {
-            case GET -> StatusMapper.REPLIES.send(client, this::known, known -> reply(of(request.getAlarm())));
-            case ACTIVATE -> StatusMapper.REPLIES.send(client, () -> raised(request), raised -> reply(raised));
-            case DEACTIVATE -> StatusMapper.REPLIES.send(client, () -> cleared(request), cleared -> reply(cleared));
-            case UNRECOGNIZED -> client.onError(noSuch("action " + request.getActionValue()));
+            case GET -> StatusMapper.REPLIES.send(client, this::syncWithLeader, known -> reply(of(request.getAlarm())));
+            case ACTIVATE -> StatusMapper.REPLIES.send(client, () -> raise(request), raised -> reply(raised));
+            case DEACTIVATE -> StatusMapper.REPLIES.send(client, () -> clear(request), cleared -> reply(cleared));
+            case UNRECOGNIZED -> client.onError(invalidArgument("action " + request.getActionValue()));
         }
     }
 
@@ -45,7 +45,7 @@ final class AlarmService {
      * Tries to catch up with the leader so that the alarms are current. Completes normally without a leader too, and
      * the local alarms are then reported.
      */
-    private CompletableFuture<?> known() {
+    private CompletableFuture<?> syncWithLeader() {
         gate.store().rights().requireUser();
         return store.system()
                 .sync()
@@ -59,10 +59,10 @@ final class AlarmService {
                 .toList();
     }
 
-    private CompletableFuture<List<Alarm>> raised(AlarmRequest request) {
+    private CompletableFuture<List<Alarm>> raise(AlarmRequest request) {
         gate.store().rights().requireRoot();
         if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
-            throw noSuch("alarm " + request.getAlarmValue());
+            throw invalidArgument("alarm " + request.getAlarmValue());
         }
         Alarm alarm = alarm(request);
         if (alarm == null) {
@@ -78,7 +78,7 @@ final class AlarmService {
         });
     }
 
-    private CompletableFuture<List<Alarm>> cleared(AlarmRequest request) {
+    private CompletableFuture<List<Alarm>> clear(AlarmRequest request) {
         gate.store().rights().requireRoot();
         Alarm alarm = alarm(request);
         return alarm == null
@@ -100,7 +100,7 @@ final class AlarmService {
         };
     }
 
-    private static RuntimeException noSuch(String what) {
+    private static RuntimeException invalidArgument(String what) {
         return Status.INVALID_ARGUMENT.withDescription("unknown " + what).asRuntimeException();
     }
 
@@ -119,7 +119,7 @@ final class AlarmService {
     }
 
     /** Returns the alarms as text, in the format of etcd's status response. */
-    List<String> words() {
+    List<String> descriptions() {
         return store.alarms().all().stream()
                 .map(alarm -> (alarm.memberId() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.memberId()) + " ")
                         + "alarm:" + alarm.type() + " ")

@@ -45,12 +45,12 @@ import org.jspecify.annotations.Nullable;
 /** etcd's Auth service. Thread-safe. */
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final Datastore store;
-    private final AccessGate gate;
+    private final AuthInterceptor gate;
     private final ProtoMapper mapper;
     private final Passwords passwords;
     private final PasswordLogin logins;
 
-    AuthService(Datastore store, AccessGate gate, ProtoMapper mapper, Passwords passwords, PasswordLogin logins) {
+    AuthService(Datastore store, AuthInterceptor gate, ProtoMapper mapper, Passwords passwords, PasswordLogin logins) {
         this.store = store;
         this.gate = gate;
         this.mapper = mapper;

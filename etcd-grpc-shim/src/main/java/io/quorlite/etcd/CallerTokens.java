@@ -12,7 +12,7 @@ interface CallerTokens {
      *
      * @param revision the auth revision at which the password was verified
      */
-    CompletableFuture<String> begin(String user, long revision);
+    CompletableFuture<String> issue(String user, long revision);
 
     /**
      * Returns the token's owner, or empty if the token is invalid. Also finds a token that another member has just
@@ -21,7 +21,7 @@ interface CallerTokens {
     CompletableFuture<Optional<Caller>> find(String token);
 
     /** Records activity on a stream that was opened with the token, so that the token does not expire as idle. */
-    void used(String token);
+    void renew(String token);
 
     /**
      * Returns an implementation of etcd's simple tokens: random strings that every member stores while they are in use.
@@ -29,7 +29,7 @@ interface CallerTokens {
     static CallerTokens simple(Logins logins) {
         return new CallerTokens() {
             @Override
-            public CompletableFuture<String> begin(String user, long revision) {
+            public CompletableFuture<String> issue(String user, long revision) {
                 return logins.begin(user, revision);
             }
 
@@ -39,7 +39,7 @@ interface CallerTokens {
             }
 
             @Override
-            public void used(String token) {
+            public void renew(String token) {
                 logins.keep(token);
             }
         };

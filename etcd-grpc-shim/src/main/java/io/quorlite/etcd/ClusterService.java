@@ -35,12 +35,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private static final long NO_REVISION = 0;
 
     private final Datastore store;
-    private final MemberOrders orders;
+    private final MemberOrders membership;
     private final ProtoMapper mapper;
 
     ClusterService(Datastore store, ProtoMapper mapper) {
         this.store = store;
-        this.orders = store.memberOrders();
+        this.membership = store.memberOrders();
         this.mapper = mapper;
     }
 
@@ -62,7 +62,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 () -> {
                     ExpectedMember newcomer =
                             MemberOrders.newcomer(address(request.getPeerURLsList()), request.getIsLearner());
-                    return orders.add(newcomer).thenApply(outcome -> {
+                    return membership.add(newcomer).thenApply(outcome -> {
                         require(outcome, request.getIsLearner());
                         return newcomer;
                     });
@@ -78,7 +78,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
         change(
                 client,
-                () -> orders.remove(request.getID()),
+                () -> membership.remove(request.getID()),
                 members -> MemberRemoveResponse.newBuilder()
                         .setHeader(mapper.header(NO_REVISION))
                         .addAllMembers(members.stream()
@@ -92,7 +92,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
         change(
                 client,
-                () -> orders.promote(request.getID()),
+                () -> membership.promote(request.getID()),
                 members -> MemberPromoteResponse.newBuilder()
                         .setHeader(mapper.header(NO_REVISION))
                         .addAllMembers(members)
@@ -103,7 +103,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
         change(
                 client,
-                () -> orders.move(request.getID(), address(request.getPeerURLsList())),
+                () -> membership.move(request.getID(), address(request.getPeerURLsList())),
                 members -> MemberUpdateResponse.newBuilder()
                         .setHeader(mapper.header(NO_REVISION))
                         .addAllMembers(members)
@@ -165,11 +165,11 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .map(member -> Member.newBuilder()
                         .setID(member.id())
                         .setName(member.name())
-                        .addPeerURLs(PeerUrls.of(member.peerAddress(), orders.isSecured()))
+                        .addPeerURLs(PeerUrls.of(member.peerAddress(), membership.isSecured()))
                         .addAllClientURLs(member.clientUrls())
                         .setIsLearner(member.learner())
                         .build());
-        Stream<Member> expected = orders.expected().stream().map(this::member);
+        Stream<Member> expected = membership.expected().stream().map(this::member);
         return Stream.concat(there, expected)
                 .sorted((one, other) -> Long.compareUnsigned(one.getID(), other.getID()))
                 .toList();
@@ -178,7 +178,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private Member member(ExpectedMember expected) {
         return Member.newBuilder()
                 .setID(expected.id())
-                .addPeerURLs(PeerUrls.of(expected.address(), orders.isSecured()))
+                .addPeerURLs(PeerUrls.of(expected.address(), membership.isSecured()))
                 .setIsLearner(expected.learner())
                 .build();
     }

@@ -14,9 +14,9 @@ import io.quorlite.etcd.proto.election.ProclaimResponse;
 import io.quorlite.etcd.proto.election.ResignRequest;
 import io.quorlite.etcd.proto.election.ResignResponse;
 import io.quorlite.mvcc.KeyValue;
-import io.quorlite.turns.Line;
-import io.quorlite.turns.Place;
-import io.quorlite.turns.Turn;
+import io.quorlite.turns.QueueEntry;
+import io.quorlite.turns.WaitQueue;
+import io.quorlite.turns.Waiter;
 
 /**
  * etcd's Election service. The first candidate in the queue for a name is the leader and can proclaim a value.
@@ -24,12 +24,12 @@ import io.quorlite.turns.Turn;
  */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
     /** The gRPC method whose calls may wait indefinitely. */
-    static final String WAITING = "v3electionpb.Election/Campaign";
+    static final String BLOCKING_METHOD = "v3electionpb.Election/Campaign";
 
     private final ProtoMapper mapper;
     private final WaitingCalls calls;
 
-    ElectionService(AccessGate gate, ProtoMapper mapper) {
+    ElectionService(AuthInterceptor gate, ProtoMapper mapper) {
         this.mapper = mapper;
         this.calls = new WaitingCalls(gate, "election: not leader");
     }
@@ -38,14 +38,14 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
         calls.awaitTurn(
                 client,
-                calls.line(ProtoMapper.bytes(request.getName())),
+                calls.queue(ProtoMapper.bytes(request.getName())),
                 request.getLease(),
                 ProtoMapper.bytes(request.getValue()),
                 turn -> elected(request, turn));
     }
 
-    private CampaignResponse elected(CampaignRequest request, Turn.Come turn) {
-        Place place = turn.place();
+    private CampaignResponse elected(CampaignRequest request, Waiter.Acquired turn) {
+        QueueEntry place = turn.place();
         return CampaignResponse.newBuilder()
                 .setHeader(mapper.header(turn.arrived()))
                 .setLeader(LeaderKey.newBuilder()
@@ -61,8 +61,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         calls.replies()
                 .send(
                         client,
-                        () -> line(request.getLeader())
-                                .say(
+                        () -> queue(request.getLeader())
+                                .setValue(
                                         place(request.hasLeader(), request.getLeader()),
                                         ProtoMapper.bytes(request.getValue())),
                         revision -> ProclaimResponse.newBuilder()
@@ -75,21 +75,21 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         calls.replies()
                 .send(
                         client,
-                        () -> line(request.getLeader()).leave(place(request.hasLeader(), request.getLeader())),
+                        () -> queue(request.getLeader()).leave(place(request.hasLeader(), request.getLeader())),
                         revision -> ResignResponse.newBuilder()
                                 .setHeader(mapper.header(revision))
                                 .build());
     }
 
-    private Line line(LeaderKey leader) {
-        return calls.line(ProtoMapper.bytes(leader.getName()));
+    private WaitQueue queue(LeaderKey leader) {
+        return calls.queue(ProtoMapper.bytes(leader.getName()));
     }
 
-    private static Place place(boolean given, LeaderKey leader) {
+    private static QueueEntry place(boolean given, LeaderKey leader) {
         if (!given) {
-            throw refusal("\"leader\" field must be provided");
+            throw error("\"leader\" field must be provided");
         }
-        return new Place(ProtoMapper.bytes(leader.getKey()), leader.getLease(), leader.getRev());
+        return new QueueEntry(ProtoMapper.bytes(leader.getKey()), leader.getLease(), leader.getRev());
     }
 
     @Override
@@ -97,10 +97,10 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         calls.replies()
                 .send(
                         client,
-                        () -> calls.line(ProtoMapper.bytes(request.getName())).first(0),
+                        () -> calls.queue(ProtoMapper.bytes(request.getName())).first(0),
                         found -> {
                             if (found.kvs().isEmpty()) {
-                                throw refusal("election: no leader");
+                                throw error("election: no leader");
                             }
                             return leader(found.kvs().get(0), found.revision());
                         });
@@ -108,9 +108,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> client) {
-        calls.tellHolders(
+        calls.streamHolders(
                 client,
-                calls.line(ProtoMapper.bytes(request.getName())),
+                calls.queue(ProtoMapper.bytes(request.getName())),
                 holder -> leader(holder.kv(), holder.revision()));
     }
 
@@ -121,7 +121,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 .build();
     }
 
-    private static StatusRuntimeException refusal(String message) {
+    private static StatusRuntimeException error(String message) {
         return Status.UNKNOWN.withDescription(message).asRuntimeException();
     }
 

@@ -11,7 +11,7 @@ import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.HttpReply;
 import io.quorlite.server.MetricsText;
-import io.quorlite.server.ProcessFigures;
+import io.quorlite.server.ProcessMetrics;
 import io.quorlite.watch.WatchStats;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +48,7 @@ final class EtcdMetrics {
     private final CallCounts calls;
     private final String version;
     private final String clusterVersion;
-    private final AtomicReference<@Nullable CompletableFuture<HttpReply>> underWay = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<HttpReply>> inFlight = new AtomicReference<>();
 
     /**
      * Creates the renderer.
@@ -66,9 +66,9 @@ final class EtcdMetrics {
      * Renders the metrics off the event loops, because rendering takes a millisecond or more. Concurrent callers share
      * one response.
      */
-    CompletableFuture<HttpReply> answer() {
+    CompletableFuture<HttpReply> render() {
         CompletableFuture<HttpReply> mine = new CompletableFuture<>();
-        CompletableFuture<HttpReply> others = underWay.compareAndExchange(null, mine);
+        CompletableFuture<HttpReply> others = inFlight.compareAndExchange(null, mine);
         if (others != null) {
             return others;
         }
@@ -76,7 +76,7 @@ final class EtcdMetrics {
             try {
                 return new HttpReply(200, MetricsText.CONTENT_TYPE, text(), false, "");
             } finally {
-                underWay.set(null);
+                inFlight.set(null);
             }
         });
     }
@@ -106,7 +106,7 @@ final class EtcdMetrics {
                 .add(counts.isDefragmenting());
         network(text, status, replication.peers());
         methods(text);
-        ProcessFigures.add(text);
+        ProcessMetrics.add(text);
         return text.toString();
     }
 

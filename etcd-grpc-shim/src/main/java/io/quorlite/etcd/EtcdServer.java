@@ -5,7 +5,7 @@ import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.GrpcServer;
 import io.quorlite.server.ReplicationView;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseMemoryLimiter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -23,12 +23,16 @@ public final class EtcdServer implements AutoCloseable {
 
     private final EtcdServices services;
     private final CallCounts calls;
-    private final UnreadAnswers answers;
+    private final ResponseMemoryLimiter answers;
     private final GrpcServer server;
     private final ClientLimits limits;
 
     private EtcdServer(
-            EtcdServices services, CallCounts calls, UnreadAnswers answers, GrpcServer server, ClientLimits limits) {
+            EtcdServices services,
+            CallCounts calls,
+            ResponseMemoryLimiter answers,
+            GrpcServer server,
+            ClientLimits limits) {
         this.limits = limits;
         this.services = services;
         this.calls = calls;
@@ -47,7 +51,7 @@ public final class EtcdServer implements AutoCloseable {
         ClientLimits clients = config.clientLimits();
         ReplicationView replication = new ReplicationView(
                 store::recentReplication, () -> store.status().replication());
-        UnreadAnswers answers = new UnreadAnswers(clients.answerBytesMax());
+        ResponseMemoryLimiter answers = new ResponseMemoryLimiter(clients.answerBytesMax());
         CallCounts calls = new CallCounts();
         EtcdServices services = new EtcdServices(store, config, replication, answers, calls, clients.watchBytesMax());
         GrpcServer server = GrpcServer.start(config.port(clients), replication, answers, calls, List.of(services));

@@ -10,10 +10,10 @@ import io.quorlite.datastore.StoreClient;
 import io.quorlite.jdbc.remote.HostLimits;
 import io.quorlite.jdbc.remote.SessionHost;
 import io.quorlite.server.CallCounts;
-import io.quorlite.server.PostedMethod;
+import io.quorlite.server.HttpPostMethod;
 import io.quorlite.server.ReplicationView;
+import io.quorlite.server.ResponseMemoryLimiter;
 import io.quorlite.server.ServiceFamily;
-import io.quorlite.server.UnreadAnswers;
 import io.quorlite.sessions.SessionService;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class EtcdServices implements ServiceFamily {
     private final SessionService sql;
     private final List<BindableService> services;
     private final Map<String, Probe> probes;
-    private final Map<String, PostedMethod> posts;
+    private final Map<String, HttpPostMethod> posts;
 
     /**
      * Creates the services.
@@ -41,7 +41,7 @@ final class EtcdServices implements ServiceFamily {
             Datastore store,
             EtcdServerConfig config,
             ReplicationView replication,
-            UnreadAnswers answers,
+            ResponseMemoryLimiter answers,
             CallCounts calls,
             long watchBytesMax) {
         DatastoreStatus status = store.status();
@@ -51,7 +51,7 @@ final class EtcdServices implements ServiceFamily {
         ProtoMapper mapper = new ProtoMapper(identity, answers);
         AccessConfig access = config.access();
         CallerTokens tokens = access.tokens().tokens(store.logins());
-        AccessGate gate = new AccessGate(store, access, tokens);
+        AuthInterceptor gate = new AuthInterceptor(store, access, tokens);
         Passwords passwords = new Passwords(access.bcryptCost());
         this.auth =
                 new AuthService(store, gate, mapper, passwords, new PasswordLogin(store.logins(), passwords, tokens));
@@ -71,30 +71,30 @@ final class EtcdServices implements ServiceFamily {
                 },
                 StatusMapper::of);
         this.services = Stream.<BindableService>of(
-                        new LateService("etcdserverpb.KV", new KvService(gate, mapper, limits, answers)::definition),
-                        new LateService("etcdserverpb.Watch", watches),
-                        new LateService("etcdserverpb.Lease", new LeaseService(store, gate, mapper)),
-                        new LateService("etcdserverpb.Cluster", new ClusterService(store, mapper)),
-                        new LateService("etcdserverpb.Maintenance", maintenance),
-                        new LateService("etcdserverpb.Auth", auth),
-                        new LateService("v3lockpb.Lock", locks),
-                        new LateService("v3electionpb.Election", elections),
+                        new LazyService("etcdserverpb.KV", new KvService(gate, mapper, limits, answers)::definition),
+                        new LazyService("etcdserverpb.Watch", watches),
+                        new LazyService("etcdserverpb.Lease", new LeaseService(store, gate, mapper)),
+                        new LazyService("etcdserverpb.Cluster", new ClusterService(store, mapper)),
+                        new LazyService("etcdserverpb.Maintenance", maintenance),
+                        new LazyService("etcdserverpb.Auth", auth),
+                        new LazyService("v3lockpb.Lock", locks),
+                        new LazyService("v3electionpb.Election", elections),
                         sql,
-                        new LateService("grpc.health.v1.Health", new HealthService()),
-                        new LateService("grpc.reflection.v1.ServerReflection", ProtoReflectionServiceV1.newInstance()),
-                        new LateService("grpc.reflection.v1alpha.ServerReflection", formerReflection()))
+                        new LazyService("grpc.health.v1.Health", new HealthService()),
+                        new LazyService("grpc.reflection.v1.ServerReflection", ProtoReflectionServiceV1.newInstance()),
+                        new LazyService("grpc.reflection.v1alpha.ServerReflection", legacyReflection()))
                 .map(gate::guard)
                 .toList();
         EtcdMetrics metrics = new EtcdMetrics(store, calls, config.version(), config.clusterVersion());
         Map<String, Probe> all = new Probes(new StoreProbes(store), config.version(), config.clusterVersion()).byPath();
-        all.put("/metrics", query -> metrics.answer());
+        all.put("/metrics", query -> metrics.render());
         this.probes = Map.copyOf(all);
         this.posts = JsonPaths.of(services);
     }
 
     /** Returns the v1alpha reflection service, which tools from before 2023 use. */
     @SuppressWarnings("deprecation") // v1alpha is deprecated
-    private static BindableService formerReflection() {
+    private static BindableService legacyReflection() {
         return ProtoReflectionService.newInstance();
     }
 
@@ -109,13 +109,13 @@ final class EtcdServices implements ServiceFamily {
     }
 
     @Override
-    public Map<String, PostedMethod> posts() {
+    public Map<String, HttpPostMethod> posts() {
         return posts;
     }
 
     @Override
     public boolean waits(String method) {
-        return method.equals(LockService.WAITING) || method.equals(ElectionService.WAITING);
+        return method.equals(LockService.BLOCKING_METHOD) || method.equals(ElectionService.BLOCKING_METHOD);
     }
 
     @Override
@@ -124,9 +124,9 @@ final class EtcdServices implements ServiceFamily {
     }
 
     @Override
-    public void look() {
-        watches.look();
-        sql.look();
+    public void checkStalledClients() {
+        watches.closeStalledStreams();
+        sql.runHousekeeping();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorlite.etcd;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.quorlite.json.JsonForm;
-import io.quorlite.server.PostedMethod;
+import io.quorlite.server.HttpPostMethod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +11,9 @@ import java.util.Map;
 /** The HTTP paths of etcd's JSON API (its gRPC gateway). */
 final class JsonPaths {
     /** The path prefix from before etcd 3.4. Clients probe for the prefix to use, and etcd accepts both. */
-    private static final String FORMER = "/v3beta/";
+    private static final String LEGACY_PREFIX = "/v3beta/";
 
-    private static final String CURRENT = "/v3/";
+    private static final String PREFIX = "/v3/";
 
     /** The gRPC method for each path, as in etcd's proto files. */
     private static final Map<String, String> PATHS = Map.ofEntries(
@@ -72,23 +72,23 @@ final class JsonPaths {
     private JsonPaths() {}
 
     /** Returns the JSON endpoints of {@code services}, keyed by path. */
-    static Map<String, PostedMethod> of(List<BindableService> services) {
-        Map<String, PostedMethod> byName = new HashMap<>();
+    static Map<String, HttpPostMethod> of(List<BindableService> services) {
+        Map<String, HttpPostMethod> byName = new HashMap<>();
         for (BindableService service : services) {
             for (MethodDescriptor<?, ?> method :
                     service.bindService().getServiceDescriptor().getMethods()) {
                 String name = method.getFullMethodName();
                 if (PATHS.containsValue(name)) {
-                    byName.put(name, new PostedMethod(name, new JsonForm(method)));
+                    byName.put(name, new HttpPostMethod(name, new JsonForm(method)));
                 }
             }
         }
-        Map<String, PostedMethod> byPath = new HashMap<>();
+        Map<String, HttpPostMethod> byPath = new HashMap<>();
         PATHS.forEach((path, name) -> {
-            PostedMethod method = byName.get(name);
+            HttpPostMethod method = byName.get(name);
             if (method != null) {
-                byPath.put(CURRENT + path, method);
-                byPath.put(FORMER + path, method);
+                byPath.put(PREFIX + path, method);
+                byPath.put(LEGACY_PREFIX + path, method);
             }
         });
         return Map.copyOf(byPath);

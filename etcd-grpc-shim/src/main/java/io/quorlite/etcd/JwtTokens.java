@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 final class JwtTokens implements CallerTokens {
     private static final String USER = "username";
     private static final String REVISION = "revision";
-    private static final String BEGIN = "nbf";
-    private static final String END = "exp";
+    private static final String NOT_BEFORE = "nbf";
+    private static final String EXPIRES = "exp";
 
     /** The size limit of the cache of verified tokens. Verifying a signature costs more than a small read. */
-    private static final int KNOWN_MAX = 1_000;
+    private static final int CACHE_SIZE_MAX = 1_000;
 
     private final JwtKey key;
     private final Duration lifetime;
     private final Logins logins;
     private final InstantSource clock;
-    private final Map<String, Claims> known = new ConcurrentHashMap<>();
+    private final Map<String, Claims> cache = new ConcurrentHashMap<>();
 
     JwtTokens(JwtKey key, Duration lifetime, Logins logins, InstantSource clock) {
         this.key = key;
@@ -43,14 +43,14 @@ final class JwtTokens implements CallerTokens {
     }
 
     @Override
-    public CompletableFuture<String> begin(String user, long revision) {
-        if (!key.signs()) {
+    public CompletableFuture<String> issue(String user, long revision) {
+        if (!key.canSign()) {
             return CompletableFuture.failedFuture(StatusMapper.NO_SIGNING_KEY.asRuntimeException());
         }
         JsonObject claims = new JsonObject();
         claims.addProperty(USER, user);
         claims.addProperty(REVISION, revision);
-        claims.addProperty(END, clock.instant().plus(lifetime).getEpochSecond());
+        claims.addProperty(EXPIRES, clock.instant().plus(lifetime).getEpochSecond());
         return CompletableFuture.completedFuture(key.sign(claims));
     }
 
@@ -61,26 +61,26 @@ final class JwtTokens implements CallerTokens {
     @Override
     public CompletableFuture<Optional<Caller>> find(String token) {
         Claims claims = claims(token);
-        return claims == null || !claims.hold(clock.instant())
+        return claims == null || !claims.isValidAt(clock.instant())
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : logins.reach(claims.user().since()).thenApply(reached -> Optional.of(claims.user()));
     }
 
     /** Does nothing: a JWT has a fixed expiry time. */
     @Override
-    public void used(String token) {}
+    public void renew(String token) {}
 
     private @Nullable Claims claims(String token) {
-        Claims before = known.get(token);
+        Claims before = cache.get(token);
         if (before != null) {
             return before;
         }
-        Claims read = key.read(token).map(Claims::of).orElse(null);
+        Claims read = key.verify(token).map(Claims::of).orElse(null);
         if (read != null) {
-            if (known.size() >= KNOWN_MAX) {
-                known.clear();
+            if (cache.size() >= CACHE_SIZE_MAX) {
+                cache.clear();
             }
-            known.put(token, read);
+            cache.put(token, read);
         }
         return read;
     }
@@ -95,15 +95,15 @@ final class JwtTokens implements CallerTokens {
         static @Nullable Claims of(JsonObject claims) {
             Double revision = number(claims, REVISION);
             boolean malformedTime =
-                    Stream.of(BEGIN, END).anyMatch(name -> claims.has(name) && number(claims, name) == null);
+                    Stream.of(NOT_BEFORE, EXPIRES).anyMatch(name -> claims.has(name) && number(claims, name) == null);
             return !malformedTime
                             && revision != null
                             && claims.get(USER) instanceof JsonPrimitive name
                             && name.isString()
                     ? new Claims(
                             new Caller.User(name.getAsString(), revision.longValue()),
-                            or(number(claims, BEGIN), Double.NEGATIVE_INFINITY),
-                            or(number(claims, END), Double.POSITIVE_INFINITY))
+                            or(number(claims, NOT_BEFORE), Double.NEGATIVE_INFINITY),
+                            or(number(claims, EXPIRES), Double.POSITIVE_INFINITY))
                     : null;
         }
 
@@ -118,7 +118,7 @@ final class JwtTokens implements CallerTokens {
             return value == null ? otherwise : value;
         }
 
-        boolean hold(Instant now) {
+        boolean isValidAt(Instant now) {
             double seconds = now.toEpochMilli() / 1000.0;
             return begin <= seconds && seconds < end;
         }

@@ -23,19 +23,19 @@ import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
 import io.quorlite.server.EncodedReply;
 import io.quorlite.server.EncodedReplyMarshaller;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseMemoryLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** etcd's KV service. As in etcd, a request's structure is validated before its size. Thread-safe. */
 final class KvService extends KVGrpc.KVImplBase {
-    private final AccessGate gate;
+    private final AuthInterceptor gate;
     private final ProtoMapper mapper;
     private final RequestLimits limits;
-    private final UnreadAnswers answers;
+    private final ResponseMemoryLimiter answers;
 
-    KvService(AccessGate gate, ProtoMapper mapper, RequestLimits limits, UnreadAnswers answers) {
+    KvService(AuthInterceptor gate, ProtoMapper mapper, RequestLimits limits, ResponseMemoryLimiter answers) {
         this.gate = gate;
         this.mapper = mapper;
         this.limits = limits;
@@ -139,7 +139,7 @@ final class KvService extends KVGrpc.KVImplBase {
      */
     private TxnResponse replyToRead(TxnResult result) {
         TxnResponse reply = mapper.reply(result);
-        answers.requireRoom(reply.getSerializedSize());
+        answers.requireCapacity(reply.getSerializedSize());
         return reply;
     }
 

@@ -26,10 +26,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long NO_LEASE_TTL = -1;
 
     private final Datastore store;
-    private final AccessGate gate;
+    private final AuthInterceptor gate;
     private final ProtoMapper mapper;
 
-    LeaseService(Datastore store, AccessGate gate, ProtoMapper mapper) {
+    LeaseService(Datastore store, AuthInterceptor gate, ProtoMapper mapper) {
         this.store = store;
         this.gate = gate;
         this.mapper = mapper;
@@ -107,7 +107,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
         private final StoreClient caller = gate.store();
-        private boolean answering;
+        private boolean responsePending;
         /** Whether reading the next request is deferred until the client has read its responses. */
         private boolean requestDue;
 
@@ -125,21 +125,21 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         @Override
         public void onNext(LeaseKeepAliveRequest request) {
             synchronized (this) {
-                answering = true;
+                responsePending = true;
             }
             // Build the header before renewing: a client must not see a lease alive at a revision at which it was
             // revoked.
             ResponseHeader header = mapper.header(store.revision());
             var unused = caller.keepLeaseAlive(request.getID()).whenComplete((ttl, failure) -> {
                 if (failure == null) {
-                    answer(header, request.getID(), ttl);
+                    respond(header, request.getID(), ttl);
                 } else {
                     fail(StatusMapper.of(failure));
                 }
             });
         }
 
-        private synchronized void answer(ResponseHeader header, long id, long ttlSeconds) {
+        private synchronized void respond(ResponseHeader header, long id, long ttlSeconds) {
             if (ended) {
                 return;
             }
@@ -148,7 +148,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     .setID(id)
                     .setTTL(ttlSeconds)
                     .build());
-            answering = false;
+            responsePending = false;
             if (halfClosed) {
                 complete();
             } else if (client.isReady()) {
@@ -175,7 +175,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         @Override
         public synchronized void onCompleted() {
             halfClosed = true;
-            if (!answering && !ended) {
+            if (!responsePending && !ended) {
                 complete();
             }
         }

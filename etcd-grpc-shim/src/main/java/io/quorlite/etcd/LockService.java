@@ -12,13 +12,13 @@ import io.quorlite.mvcc.Op;
 /** etcd's Lock service. The first client in the queue for a name holds the lock. Thread-safe. */
 final class LockService extends LockGrpc.LockImplBase {
     /** The gRPC method whose calls may wait indefinitely. */
-    static final String WAITING = "v3lockpb.Lock/Lock";
+    static final String BLOCKING_METHOD = "v3lockpb.Lock/Lock";
 
-    private final AccessGate gate;
+    private final AuthInterceptor gate;
     private final ProtoMapper mapper;
     private final WaitingCalls calls;
 
-    LockService(AccessGate gate, ProtoMapper mapper) {
+    LockService(AuthInterceptor gate, ProtoMapper mapper) {
         this.gate = gate;
         this.mapper = mapper;
         this.calls = new WaitingCalls(gate, "mutex: session is expired");
@@ -28,7 +28,7 @@ final class LockService extends LockGrpc.LockImplBase {
     public void lock(LockRequest request, StreamObserver<LockResponse> client) {
         calls.awaitTurn(
                 client,
-                calls.line(ProtoMapper.bytes(request.getName())),
+                calls.queue(ProtoMapper.bytes(request.getName())),
                 request.getLease(),
                 null,
                 turn -> LockResponse.newBuilder()

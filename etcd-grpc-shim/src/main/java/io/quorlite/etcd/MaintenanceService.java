@@ -49,7 +49,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** The time limit of one Defragment call. The next call continues any remaining work. */
     private static final Duration DEFRAGMENT_MAX = Duration.ofHours(1);
 
-    private static final Duration SNAPSHOT_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration SNAPSHOT_IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Status NOT_LEADER = Status.FAILED_PRECONDITION.withDescription("etcdserver: not leader");
     private static final Status BAD_TRANSFEREE =
@@ -58,9 +58,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             Status.UNKNOWN.withDescription("etcdserver: request timed out, leader transfer took too long");
 
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+([-+].*)?)?");
-    private static final Status NO_VERSION =
+    private static final Status BAD_VERSION_FORMAT =
             Status.INVALID_ARGUMENT.withDescription("etcdserver: wrong downgrade target version format");
-    private static final Status NO_TARGET =
+    private static final Status BAD_TARGET_VERSION =
             Status.INVALID_ARGUMENT.withDescription("etcdserver: invalid downgrade target version");
 
     private final Datastore store;
@@ -75,7 +75,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             new SynchronousQueue<>(),
             new DefaultThreadFactory("etcd-snapshot", true));
 
-    MaintenanceService(Datastore store, AccessGate gate, ProtoMapper mapper, EtcdServerConfig config) {
+    MaintenanceService(Datastore store, AuthInterceptor gate, ProtoMapper mapper, EtcdServerConfig config) {
         this.store = store;
         this.mapper = mapper;
         this.config = config;
@@ -105,7 +105,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
-        alarms.answer(request, client);
+        alarms.handle(request, client);
     }
 
     /** Transfers leadership, and responds after the target has become the leader. */
@@ -145,8 +145,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {
         switch (request.getAction()) {
             case VALIDATE, ENABLE ->
-                client.onError((VERSION.matcher(request.getVersion()).matches() ? NO_TARGET : NO_VERSION)
-                        .asRuntimeException());
+                client.onError(
+                        (VERSION.matcher(request.getVersion()).matches() ? BAD_TARGET_VERSION : BAD_VERSION_FORMAT)
+                                .asRuntimeException());
             case CANCEL ->
                 StatusMapper.REPLIES.send(
                         client,
@@ -175,8 +176,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** Streams a snapshot file, with its hash at the end, that {@code etcdutl snapshot restore} accepts. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
-        SentFile<SnapshotResponse> sent = new SentFile<>(
-                (ServerCallStreamObserver<SnapshotResponse>) client, this::snapshotPart, SNAPSHOT_PATIENCE);
+        FileStreamer<SnapshotResponse> sent = new FileStreamer<>(
+                (ServerCallStreamObserver<SnapshotResponse>) client, this::snapshotChunk, SNAPSHOT_IDLE_TIMEOUT);
         try {
             snapshots.execute(() -> sent.send(store::openEtcdSnapshot));
         } catch (RejectedExecutionException full) {
@@ -184,7 +185,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         }
     }
 
-    private SnapshotResponse snapshotPart(ByteString part, long remainingBytes) {
+    private SnapshotResponse snapshotChunk(ByteString part, long remainingBytes) {
         return SnapshotResponse.newBuilder()
                 .setRemainingBytes(remainingBytes)
                 .setBlob(part)
@@ -215,7 +216,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         if (replication.leaderId() == 0) {
             reply.addErrors("etcdserver: no leader");
         }
-        return reply.addAllErrors(alarms.words()).build();
+        return reply.addAllErrors(alarms.descriptions()).build();
     }
 
     private HashKVResponse hashKv(HashResult result) {

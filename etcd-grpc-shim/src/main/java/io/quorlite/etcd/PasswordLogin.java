@@ -6,7 +6,7 @@ import io.quorlite.auth.AuthException.Kind;
 import io.quorlite.auth.AuthState.Credentials;
 import io.quorlite.datastore.Logins;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.server.RefusalLog;
+import io.quorlite.server.RejectionLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
@@ -17,12 +17,12 @@ final class PasswordLogin {
      * The limit of login attempts. If the password changes while it is being verified, the login is retried against the
      * new hash.
      */
-    private static final int TRIES_MAX = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     private final Logins logins;
     private final Passwords passwords;
     private final CallerTokens tokens;
-    private final RefusalLog log = new RefusalLog(LoggerFactory.getLogger(PasswordLogin.class));
+    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(PasswordLogin.class));
 
     PasswordLogin(Logins logins, Passwords passwords, CallerTokens tokens) {
         this.logins = logins;
@@ -32,38 +32,38 @@ final class PasswordLogin {
 
     /** Verifies the password and completes with a new token. */
     CompletableFuture<String> login(String user, String password) {
-        return attempt(user, Passwords.shown(password), Context.current(), TRIES_MAX);
+        return attempt(user, Passwords.truncated(password), Context.current(), ATTEMPTS_MAX);
     }
 
     private CompletableFuture<String> attempt(String user, byte[] password, Context call, int tries) {
         return logins.credentials(user)
                 .handle((credentials, failure) -> failure == null
-                        ? compare(user, password, credentials, call, tries)
-                        : refuse(user, password, call, failure))
+                        ? verify(user, password, credentials, call, tries)
+                        : reject(user, password, call, failure))
                 .thenCompose(next -> next);
     }
 
-    private CompletableFuture<String> compare(
+    private CompletableFuture<String> verify(
             String user, byte[] password, Credentials credentials, Context call, int tries) {
         String hash = credentials.password();
         if (hash == null) {
             return CompletableFuture.failedFuture(StatusMapper.NO_PASSWORD_USER.asRuntimeException());
         }
-        return passwords.isRight(password, hash, call).thenCompose(right -> {
+        return passwords.matches(password, hash, call).thenCompose(right -> {
             if (!right) {
                 return CompletableFuture.failedFuture(failed(user));
             }
-            return tokens.begin(user, credentials.revision())
+            return tokens.issue(user, credentials.revision())
                     .handle((token, failure) -> failure == null
                             ? CompletableFuture.completedFuture(token)
-                            : isOvertaken(failure) && tries > 1
+                            : isStaleRevision(failure) && tries > 1
                                     ? attempt(user, password, call, tries - 1)
                                     : CompletableFuture.<String>failedFuture(failure))
                     .thenCompose(next -> next);
         });
     }
 
-    private static boolean isOvertaken(Throwable failure) {
+    private static boolean isStaleRevision(Throwable failure) {
         return unwrap(failure) instanceof AuthException changed && changed.kind() == Kind.AUTH_OLD_REVISION;
     }
 
@@ -71,16 +71,16 @@ final class PasswordLogin {
      * Fails the login. For an unknown user, runs a dummy bcrypt check first, so that timing does not reveal which users
      * exist.
      */
-    private CompletableFuture<String> refuse(String user, byte[] password, Context call, Throwable failure) {
+    private CompletableFuture<String> reject(String user, byte[] password, Context call, Throwable failure) {
         if (!(unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
             return CompletableFuture.failedFuture(failure);
         }
         AuthException failed = failed(user); // log now, so that a long name is not retained while queued
-        return passwords.isNobodys(password, call).thenCompose(no -> CompletableFuture.failedFuture(failed));
+        return passwords.checkAgainstDummy(password, call).thenCompose(no -> CompletableFuture.failedFuture(failed));
     }
 
     private AuthException failed(String user) {
-        log.tell("login failed for user {}: unknown user or wrong password", Bytes.utf8(user));
+        log.log("login failed for user {}: unknown user or wrong password", Bytes.utf8(user));
         return new AuthException(Kind.AUTH_FAILED, "unknown user or wrong password");
     }
 

@@ -32,19 +32,19 @@ final class Passwords {
      * The queue limit. It is high because all clients of a large installation may log in at once, for example after a
      * password change.
      */
-    static final int WAITING_MAX = 10_000;
+    static final int QUEUE_SIZE_MAX = 10_000;
 
     private static final int SALT_BYTES = 16;
     private static final String VERSION = "2a";
 
     private final int cost;
-    private final String nobodys;
+    private final String dummyHash;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS_MAX,
             THREADS_MAX,
             1,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_MAX),
+            new LinkedBlockingQueue<>(QUEUE_SIZE_MAX),
             new DefaultThreadFactory("etcd-password", true, Thread.MIN_PRIORITY));
 
     /**
@@ -55,7 +55,7 @@ final class Passwords {
     Passwords(int cost) {
         this.cost = cost;
         this.threads.allowCoreThreadTimeOut(true);
-        this.nobodys = "$" + VERSION + "$" + String.format("%02d", cost) + "$" + ".".repeat(53);
+        this.dummyHash = "$" + VERSION + "$" + String.format("%02d", cost) + "$" + ".".repeat(53);
     }
 
     CompletableFuture<String> hash(String password) {
@@ -71,7 +71,7 @@ final class Passwords {
     }
 
     /** Returns the password's UTF-8 bytes, truncated to bcrypt's limit so that queued checks use little memory. */
-    static byte[] shown(String password) {
+    static byte[] truncated(String password) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         return bytes.length > BYTES_MAX ? Arrays.copyOf(bytes, BYTES_MAX) : bytes;
     }
@@ -79,12 +79,12 @@ final class Passwords {
     /**
      * Checks a password against a bcrypt hash.
      *
-     * @param password the result of {@link #shown}
+     * @param password the result of {@link #truncated}
      * @param call the gRPC call's context; the check is skipped if the call is cancelled while queued
      */
-    CompletableFuture<Boolean> isRight(byte[] password, String hash, Context call) {
+    CompletableFuture<Boolean> matches(byte[] password, String hash, Context call) {
         return hash.equals(AuthChange.NO_PASSWORD_FITS)
-                ? isNobodys(password, call)
+                ? checkAgainstDummy(password, call)
                 : run(call, () -> OpenBSDBCrypt.checkPassword(hash, password));
     }
 
@@ -92,8 +92,8 @@ final class Passwords {
      * Checks the password against a dummy hash and completes with false. Takes as long as a real check, so that timing
      * does not reveal which users exist.
      */
-    CompletableFuture<Boolean> isNobodys(byte[] password, Context call) {
-        return isRight(password, nobodys, call);
+    CompletableFuture<Boolean> checkAgainstDummy(byte[] password, Context call) {
+        return matches(password, dummyHash, call);
     }
 
     /** Runs {@code work} on the bcrypt pool, unless the call is cancelled while queued. */

@@ -33,8 +33,8 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
-import io.quorlite.server.ReplyChunks;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseChunkPool;
+import io.quorlite.server.ResponseMemoryLimiter;
 import io.quorlite.watch.WatchRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,16 +52,16 @@ final class ProtoMapper {
     private static final Bytes SMALLEST_KEY = Bytes.wrap(new byte[] {0});
 
     private final NodeIdentity identity;
-    private final ReplyChunks replyChunks;
+    private final ResponseChunkPool replyChunks;
 
     /**
      * Creates the mapper.
      *
      * @param answers the memory limiter that range responses are charged to
      */
-    ProtoMapper(NodeIdentity identity, UnreadAnswers answers) {
+    ProtoMapper(NodeIdentity identity, ResponseMemoryLimiter answers) {
         this.identity = identity;
-        this.replyChunks = new ReplyChunks(answers);
+        this.replyChunks = new ResponseChunkPool(answers);
     }
 
     // requests
@@ -257,7 +257,7 @@ final class ProtoMapper {
             case CREATE -> Op.SortTarget.CREATE_REVISION;
             case MOD -> Op.SortTarget.MOD_REVISION;
             case VALUE -> Op.SortTarget.VALUE;
-            case UNRECOGNIZED -> throw refused(DatastoreException.Kind.INVALID_SORT);
+            case UNRECOGNIZED -> throw error(DatastoreException.Kind.INVALID_SORT);
         };
     }
 
@@ -266,11 +266,11 @@ final class ProtoMapper {
             case NONE -> Op.SortOrder.NONE;
             case ASCEND -> Op.SortOrder.ASCEND;
             case DESCEND -> Op.SortOrder.DESCEND;
-            case UNRECOGNIZED -> throw refused(DatastoreException.Kind.INVALID_SORT);
+            case UNRECOGNIZED -> throw error(DatastoreException.Kind.INVALID_SORT);
         };
     }
 
-    private static StatusRuntimeException refused(DatastoreException.Kind kind) {
+    private static StatusRuntimeException error(DatastoreException.Kind kind) {
         return StatusMapper.of(kind).asRuntimeException();
     }
 

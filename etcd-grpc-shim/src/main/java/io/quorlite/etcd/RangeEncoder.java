@@ -4,7 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.RowView;
 import io.quorlite.server.EncodedReply;
-import io.quorlite.server.ReplyChunks;
+import io.quorlite.server.ResponseChunkPool;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +36,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     private static final int TAIL_BYTES_MAX = 16;
 
     private final NodeIdentity identity;
-    private final ReplyChunks large;
+    private final ResponseChunkPool chunkPool;
     private final List<byte[]> chunks = new ArrayList<>(1);
     private byte[] chunk = {};
     private int at;
@@ -45,12 +45,12 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     /**
      * Creates the encoder.
      *
-     * @param large the pool of full-size chunks for long responses; until that size, chunks are allocated and double in
+     * @param chunkPool the pool of full-size chunks for long responses; until that size, chunks are allocated and double in
      *     size
      */
-    RangeEncoder(NodeIdentity identity, ReplyChunks large) {
+    RangeEncoder(NodeIdentity identity, ResponseChunkPool chunkPool) {
         this.identity = identity;
-        this.large = large;
+        this.chunkPool = chunkPool;
     }
 
     @Override
@@ -78,12 +78,12 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
 
     @Override
     public EncodedReply end(long revision, long count, boolean more) {
-        addNumbers(count, more);
+        appendCountAndMore(count, more);
         return end(ResponseHead.of(identity, revision));
     }
 
     /** Appends the {@code more} and {@code count} fields after the rows. */
-    void addNumbers(long count, boolean more) {
+    void appendCountAndMore(long count, boolean more) {
         if (more) {
             number(MORE, 1);
         }
@@ -92,7 +92,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
 
     /** Finishes the response, with {@code head} as the bytes that precede the rows. */
     EncodedReply end(byte[] head) {
-        return new EncodedReply(head, chunks, at, large);
+        return new EncodedReply(head, chunks, at, chunkPool);
     }
 
     /** Returns the number of bytes encoded so far, excluding the head. */
@@ -102,7 +102,7 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
 
     @Override
     public void giveUp() {
-        large.giveBack(chunks);
+        chunkPool.release(chunks);
         chunks.clear();
     }
 
@@ -166,8 +166,10 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         filled += chunk.length;
         int size = Math.max(
                 bytesMin,
-                chunks.isEmpty() ? 0 : (int) Math.max(CHUNK_BYTES_MIN, Math.min(filled, ReplyChunks.CHUNK_BYTES)));
-        chunk = size == ReplyChunks.CHUNK_BYTES ? large.take() : new byte[size];
+                chunks.isEmpty()
+                        ? 0
+                        : (int) Math.max(CHUNK_BYTES_MIN, Math.min(filled, ResponseChunkPool.CHUNK_BYTES)));
+        chunk = size == ResponseChunkPool.CHUNK_BYTES ? chunkPool.take() : new byte[size];
         chunks.add(chunk);
         at = 0;
     }

@@ -74,7 +74,7 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
         if (more && after.limit() > 0 && last != null) {
             return new Part(rows.end(head(new byte[0])), after, last);
         }
-        rows.addNumbers(after.total(), more);
+        rows.appendCountAndMore(after.total(), more);
         return new Part(rows.end(head(ResponseHead.of(identity, after.revision()))), after, null);
     }
 

@@ -66,7 +66,7 @@ final class RangeStreamCall {
             if (part != null) {
                 part.reply().written();
             } else if (failure != null) {
-                StatusMapper.REPLIES.refuse(client, failure);
+                StatusMapper.REPLIES.fail(client, failure);
             }
             return;
         }
@@ -79,7 +79,7 @@ final class RangeStreamCall {
             client.onCompleted();
             return;
         }
-        next = behind(part.last(), part.after());
+        next = rangeAfter(part.last(), part.after());
         level = ReadLevel.SERIALIZABLE; // the revision is fixed and already applied on this member
         progress = part.after();
         waiting.set(true);
@@ -88,7 +88,7 @@ final class RangeStreamCall {
         }
     }
 
-    private Op.Range behind(Bytes last, Progress after) {
+    private Op.Range rangeAfter(Bytes last, Progress after) {
         Op.Range before = next;
         return new Op.Range(
                 new KeyRange(last.successor(), before.keys().to(), false),

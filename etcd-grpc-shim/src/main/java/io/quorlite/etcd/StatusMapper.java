@@ -58,7 +58,7 @@ final class StatusMapper {
      * Maps an error kind of another layer by name. A test checks that the names match those of
      * {@code DatastoreException.Kind}.
      */
-    private static Status named(Enum<?> kind) {
+    private static Status byName(Enum<?> kind) {
         return of(DatastoreException.Kind.valueOf(kind.name()));
     }
 
@@ -77,10 +77,10 @@ final class StatusMapper {
             return of(denied);
         }
         if (cause instanceof MvccException refused) {
-            return named(refused.kind());
+            return byName(refused.kind());
         }
         if (cause instanceof InvalidRequestException refused) {
-            return named(refused.kind());
+            return byName(refused.kind());
         }
         if (cause instanceof StatusRuntimeException decided) {
             return decided.getStatus();

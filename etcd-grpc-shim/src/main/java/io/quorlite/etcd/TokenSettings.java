@@ -24,14 +24,14 @@ public final class TokenSettings {
     /** etcd's simple tokens, which are the default. */
     public static final TokenSettings SIMPLE = new TokenSettings(null, Duration.ZERO);
 
-    private static final String FORM =
+    private static final String SYNTAX =
             "expected simple, or jwt,sign-method=RS256,priv-key=FILE with optional pub-key=FILE and ttl=5m";
 
     private static final String METHOD = "sign-method";
-    private static final String OWN = "priv-key";
-    private static final String OPEN = "pub-key";
+    private static final String PRIVATE_KEY = "priv-key";
+    private static final String PUBLIC_KEY = "pub-key";
     private static final String LIFETIME = "ttl";
-    private static final List<String> OPTIONS = List.of(METHOD, OWN, OPEN, LIFETIME);
+    private static final List<String> OPTIONS = List.of(METHOD, PRIVATE_KEY, PUBLIC_KEY, LIFETIME);
 
     private final @Nullable JwtKey key;
     private final Duration lifetime;
@@ -55,22 +55,23 @@ public final class TokenSettings {
             return SIMPLE;
         }
         if (!kind.equals("jwt")) {
-            throw new IllegalArgumentException(FORM + "; got '" + text + "'");
+            throw new IllegalArgumentException(SYNTAX + "; got '" + text + "'");
         }
         Map<String, String> options = new HashMap<>();
         for (String part : parts) {
             String[] option = part.split("=", 2);
             if (option.length < 2 || !OPTIONS.contains(option[0]) || options.put(option[0], option[1]) != null) {
                 throw new IllegalArgumentException(
-                        FORM + "; the option '" + part + "' is unknown, repeated or has no value");
+                        SYNTAX + "; the option '" + part + "' is unknown, repeated or has no value");
             }
         }
         String method = options.get(METHOD);
         if (method == null) {
-            throw new IllegalArgumentException(FORM + "; " + METHOD + " is missing");
+            throw new IllegalArgumentException(SYNTAX + "; " + METHOD + " is missing");
         }
         return new TokenSettings(
-                JwtKey.of(method.toUpperCase(Locale.ROOT), file(options.get(OWN)), file(options.get(OPEN))),
+                JwtKey.of(
+                        method.toUpperCase(Locale.ROOT), file(options.get(PRIVATE_KEY)), file(options.get(PUBLIC_KEY))),
                 lifetime(options.getOrDefault(LIFETIME, "5m")));
     }
 

@@ -6,9 +6,9 @@ import io.grpc.stub.StreamObserver;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.UnaryReplies;
-import io.quorlite.turns.Holders;
-import io.quorlite.turns.Line;
-import io.quorlite.turns.Turn;
+import io.quorlite.turns.HolderObserver;
+import io.quorlite.turns.WaitQueue;
+import io.quorlite.turns.Waiter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
  * server stops. Thread-safe.
  */
 final class WaitingCalls {
-    private final AccessGate gate;
-    private final String lostPlace;
+    private final AuthInterceptor gate;
+    private final String keyLostMessage;
     private final UnaryReplies replies = new UnaryReplies(this::status);
     /** The actions that end the open calls. */
-    private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> cancellers = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the tracker.
      *
-     * @param lostPlace the error message for a client whose key in the queue no longer exists
+     * @param keyLostMessage the error message for a client whose key in the queue no longer exists
      */
-    WaitingCalls(AccessGate gate, String lostPlace) {
+    WaitingCalls(AuthInterceptor gate, String keyLostMessage) {
         this.gate = gate;
-        this.lostPlace = lostPlace;
+        this.keyLostMessage = keyLostMessage;
     }
 
     /** Returns the wait queue for a name, accessed with the permissions of the current caller. */
-    Line line(Bytes name) {
-        return new Line(gate.store(), name);
+    WaitQueue queue(Bytes name) {
+        return new WaitQueue(gate.store(), name);
     }
 
     /** Returns the responder for calls that do not wait. It uses the same error mapping as waiting calls. */
@@ -46,21 +46,25 @@ final class WaitingCalls {
         return replies;
     }
 
-    /** Responds to {@code client} once it is first in the queue; see {@link Turn#await}. */
+    /** Responds to {@code client} once it is first in the queue; see {@link Waiter#await}. */
     <R> void awaitTurn(
-            StreamObserver<R> client, Line line, long lease, @Nullable Bytes says, Function<Turn.Come, R> reply) {
+            StreamObserver<R> client,
+            WaitQueue line,
+            long lease,
+            @Nullable Bytes says,
+            Function<Waiter.Acquired, R> reply) {
         ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) client;
-        Turn turn = Turn.await(gate.store(), line, lease, says, UnaryReplies.loop());
-        Runnable end = () -> turn.end(StatusMapper.STOPPED.asRuntimeException());
-        ends.add(end);
+        Waiter turn = Waiter.await(gate.store(), line, lease, says, UnaryReplies.loop());
+        Runnable end = () -> turn.cancel(StatusMapper.STOPPED.asRuntimeException());
+        cancellers.add(end);
         replies.send(
                 client,
                 () -> {
                     call.setOnCancelHandler(end);
-                    return turn.come().whenComplete((come, failure) -> ends.remove(end));
+                    return turn.acquired().whenComplete((come, failure) -> cancellers.remove(end));
                 },
                 come -> {
-                    if (!call.isCancelled() && !turn.told()) {
+                    if (!call.isCancelled() && !turn.markReported()) {
                         throw StatusMapper.STOPPED.asRuntimeException();
                     }
                     return reply.apply(come);
@@ -68,14 +72,16 @@ final class WaitingCalls {
     }
 
     /** Streams each new holder of the queue to {@code client}, with flow control, until the client cancels. */
-    <R> void tellHolders(StreamObserver<R> client, Line line, Function<Holders.Holder, R> reply) {
+    <R> void streamHolders(StreamObserver<R> client, WaitQueue line, Function<HolderObserver.Holder, R> reply) {
         Executor loop = UnaryReplies.loop();
-        new Told<>((ServerCallStreamObserver<R>) client, new Holders(gate.store(), line, loop), reply, loop).begin();
+        new HolderStream<>(
+                        (ServerCallStreamObserver<R>) client, new HolderObserver(gate.store(), line, loop), reply, loop)
+                .begin();
     }
 
     /** Ends all open calls because the server is stopping. */
     void stop() {
-        ends.forEach(Runnable::run);
+        cancellers.forEach(Runnable::run);
     }
 
     /**
@@ -85,7 +91,7 @@ final class WaitingCalls {
     private Status status(Throwable failure) {
         if (StatusMapper.unwrap(failure) instanceof DatastoreException refused
                 && refused.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
-            return Status.UNKNOWN.withDescription(lostPlace);
+            return Status.UNKNOWN.withDescription(keyLostMessage);
         }
         Status status = StatusMapper.of(failure);
         return status.getCode() == Status.Code.UNAVAILABLE
@@ -94,16 +100,20 @@ final class WaitingCalls {
     }
 
     /** One stream of holder changes. Confined to one event loop. */
-    private final class Told<R> {
+    private final class HolderStream<R> {
         private final ServerCallStreamObserver<R> client;
-        private final Holders holders;
-        private final Function<Holders.Holder, R> reply;
+        private final HolderObserver holders;
+        private final Function<HolderObserver.Holder, R> reply;
         private final Executor loop;
         private final Runnable stop = this::stopped;
         private boolean due;
         private boolean ended;
 
-        Told(ServerCallStreamObserver<R> client, Holders holders, Function<Holders.Holder, R> reply, Executor loop) {
+        HolderStream(
+                ServerCallStreamObserver<R> client,
+                HolderObserver holders,
+                Function<HolderObserver.Holder, R> reply,
+                Executor loop) {
             this.client = client;
             this.holders = holders;
             this.reply = reply;
@@ -111,7 +121,7 @@ final class WaitingCalls {
         }
 
         void begin() {
-            ends.add(stop);
+            cancellers.add(stop);
             client.setOnCancelHandler(this::end);
             client.setOnCloseHandler(this::end);
             client.setOnReadyHandler(() -> {
@@ -128,7 +138,7 @@ final class WaitingCalls {
                     .whenCompleteAsync(
                             (holder, failure) -> {
                                 if (failure == null) {
-                                    tell(holder);
+                                    send(holder);
                                 } else {
                                     fail(failure);
                                 }
@@ -136,7 +146,7 @@ final class WaitingCalls {
                             loop);
         }
 
-        private void tell(Holders.Holder holder) {
+        private void send(HolderObserver.Holder holder) {
             if (ended) {
                 return;
             }
@@ -161,8 +171,8 @@ final class WaitingCalls {
 
         private void end() {
             ended = true;
-            ends.remove(stop);
-            holders.end();
+            cancellers.remove(stop);
+            holders.close();
         }
     }
 }

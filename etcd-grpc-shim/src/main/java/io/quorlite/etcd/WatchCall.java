@@ -44,10 +44,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     /** Set by {@link #start} before the first request. Still null if the store fails the sink earlier. */
     private volatile @Nullable WatchStream watches;
 
-    /** The IDs of the watches that requested fragmentation. Its monitor guards this set and {@link #created}. */
+    /** The IDs of the watches that requested fragmentation. Its monitor guards this set and {@link #pendingCreates}. */
     private final Set<Long> fragmented = new HashSet<>();
     /** The fragment flag of each create request that has no response yet, in request order. */
-    private final Queue<Boolean> created = new ArrayDeque<>();
+    private final Queue<Boolean> pendingCreates = new ArrayDeque<>();
 
     WatchCall(
             ServerCall<WatchRequest, EncodedReply> call,
@@ -62,7 +62,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.encoder = encoder;
         this.onEnd = onEnd;
         this.memory = memory;
-        this.queue = new WatchQueue(loop, call::isReady, call::sendMessage, this::roomAgain, queueBytesMax, memory);
+        this.queue = new WatchQueue(loop, call::isReady, call::sendMessage, this::onCapacity, queueBytesMax, memory);
         this.store = store;
     }
 
@@ -111,19 +111,19 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     private void create(WatchStream stream, WatchCreateRequest request) {
         synchronized (fragmented) {
-            created.add(request.getFragment());
+            pendingCreates.add(request.getFragment());
         }
         stream.create(ProtoMapper.watch(request));
     }
 
     private void requestNext() {
-        if (requestDue && queue.hasRoom()) {
+        if (requestDue && queue.hasCapacity()) {
             requestDue = false;
             call.request(1);
         }
     }
 
-    private void roomAgain() {
+    private void onCapacity() {
         requestNext();
         WatchStream stream = watches;
         if (stream != null) {
@@ -167,7 +167,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public boolean isReady() {
-        return queue.hasRoom();
+        return queue.hasCapacity();
     }
 
     @Override
@@ -183,7 +183,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     public void denied(long watchId, RuntimeException reason, long revision) {
         synchronized (fragmented) {
             if (watchId == WatchMessage.NO_WATCH) {
-                created.poll();
+                pendingCreates.poll();
             } else {
                 fragmented.remove(watchId);
             }
@@ -216,11 +216,11 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 return fragmented.contains(events.watchId());
             }
             if (message instanceof WatchMessage.Created answer) {
-                if (Boolean.TRUE.equals(created.poll())) {
+                if (Boolean.TRUE.equals(pendingCreates.poll())) {
                     fragmented.add(answer.watchId());
                 }
             } else if (message instanceof WatchMessage.Rejected) {
-                created.poll();
+                pendingCreates.poll();
             } else if (message instanceof WatchMessage.Cancelled answer) {
                 fragmented.remove(answer.watchId());
             } else if (message instanceof WatchMessage.Compacted answer) {

@@ -17,30 +17,30 @@ final class WatchMemory {
     private static final int KINDS = 2; // events with and without prev_kv are encoded separately
 
     private final long bytesMax;
-    private final Runnable onRoom;
+    private final Runnable onAvailable;
     private final AtomicLong bytes = new AtomicLong();
-    private volatile boolean missed;
+    private volatile boolean callbackDue;
 
     // The most recent allocation of each kind, which the next message often shares. Guarded by this.
     private final @Nullable WatchEvent[] lastEvent = new @Nullable WatchEvent[KINDS];
-    private final @Nullable Held[] lastHeld = new @Nullable Held[KINDS];
+    private final @Nullable Allocation[] lastAllocation = new @Nullable Allocation[KINDS];
 
     /**
      * Creates the account.
      *
-     * @param onRoom called when memory is available again after {@link #isFull} returned true
+     * @param onAvailable called when memory is available again after {@link #isFull} returned true
      */
-    WatchMemory(long bytesMax, Runnable onRoom) {
+    WatchMemory(long bytesMax, Runnable onAvailable) {
         this.bytesMax = bytesMax;
-        this.onRoom = onRoom;
+        this.onAvailable = onAvailable;
     }
 
     /** The reference-counted size of a message's events. It counts while at least one queue holds them. */
-    private final class Held implements EncodedReply.Lender {
+    private final class Allocation implements EncodedReply.Lender {
         private final long size;
         private final AtomicInteger queues = new AtomicInteger();
 
-        Held(long size) {
+        Allocation(long size) {
             this.size = size;
         }
 
@@ -51,12 +51,12 @@ final class WatchMemory {
         }
 
         @Override
-        public void giveBack(List<byte[]> parts) {
+        public void release(List<byte[]> parts) {
             if (queues.decrementAndGet() == 0) {
                 bytes.addAndGet(-size);
-                if (missed && !isShort()) {
-                    missed = false;
-                    onRoom.run();
+                if (callbackDue && !isLow()) {
+                    callbackDue = false;
+                    onAvailable.run();
                 }
             }
         }
@@ -71,10 +71,10 @@ final class WatchMemory {
         List<WatchEvent> events = message.events();
         int kind = message.prevKv() ? 1 : 0;
         WatchEvent event = events.get(events.size() - 1);
-        Held held = lastHeld[kind];
+        Allocation held = lastAllocation[kind];
         if (held == null || event != lastEvent[kind] || size > held.size) {
-            held = new Held(size);
-            lastHeld[kind] = held;
+            held = new Allocation(size);
+            lastAllocation[kind] = held;
             lastEvent[kind] = event;
         }
         held.enter();
@@ -85,7 +85,7 @@ final class WatchMemory {
         if (bytes.get() < bytesMax) {
             return false;
         }
-        missed = true;
+        callbackDue = true;
         return bytes.get() >= bytesMax; // recheck: an earlier release did not see the flag
     }
 
@@ -93,7 +93,7 @@ final class WatchMemory {
      * Returns whether more than three quarters of the limit is in use, so that stalled clients should release their
      * share.
      */
-    boolean isShort() {
+    boolean isLow() {
         return bytes.get() > bytesMax / 4 * 3;
     }
 

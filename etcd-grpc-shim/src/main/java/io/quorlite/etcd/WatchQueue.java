@@ -19,7 +19,7 @@ final class WatchQueue {
     private final Executor loop;
     private final BooleanSupplier clientReady;
     private final Consumer<EncodedReply> client;
-    private final Runnable onRoom;
+    private final Runnable onCapacity;
     private final long bytesMax;
     private final WatchMemory memory;
 
@@ -27,18 +27,18 @@ final class WatchQueue {
     private long bytes;
     /** Whether a drain is scheduled or running. The thread that sets the flag schedules the drain. */
     private boolean draining;
-    /** Whether {@link #hasRoom} returned false, so that the {@code onRoom} callback is due. */
-    private boolean roomAwaited;
+    /** Whether {@link #hasCapacity} returned false, so that the {@code onRoom} callback is due. */
+    private boolean capacityAwaited;
 
     private boolean closed;
     /** The number of stall checks since the client last accepted a frame. */
-    private int looks;
+    private int stalledChecks;
 
     /**
      * Creates the queue.
      *
      * @param clientReady whether the transport accepts more; call {@link #resume} when it becomes ready again
-     * @param onRoom called on the event loop when there is capacity after {@link #hasRoom} returned false
+     * @param onCapacity called on the event loop when there is capacity after {@link #hasCapacity} returned false
      * @param bytesMax the size at which this queue is full
      * @param memory the memory shared by all queues; this queue is also full while that memory is exhausted
      */
@@ -46,20 +46,20 @@ final class WatchQueue {
             Executor loop,
             BooleanSupplier clientReady,
             Consumer<EncodedReply> client,
-            Runnable onRoom,
+            Runnable onCapacity,
             long bytesMax,
             WatchMemory memory) {
         this.loop = loop;
         this.clientReady = clientReady;
         this.client = client;
-        this.onRoom = onRoom;
+        this.onCapacity = onCapacity;
         this.bytesMax = bytesMax;
         this.memory = memory;
     }
 
-    synchronized boolean hasRoom() {
+    synchronized boolean hasCapacity() {
         boolean room = bytes < bytesMax && !closed && !memory.isFull();
-        roomAwaited |= !room;
+        capacityAwaited |= !room;
         return room;
     }
 
@@ -85,7 +85,7 @@ final class WatchQueue {
     /** Schedules a drain if there is work and none is running. */
     void resume() {
         synchronized (this) {
-            if (draining || closed || (frames.isEmpty() && !roomAwaited)) {
+            if (draining || closed || (frames.isEmpty() && !capacityAwaited)) {
                 return;
             }
             draining = true;
@@ -108,9 +108,9 @@ final class WatchQueue {
      * Runs one stall check. Returns the number of consecutive checks in which frames were queued and the client
      * accepted none.
      */
-    synchronized int look() {
-        looks = frames.isEmpty() ? 0 : looks + 1;
-        return looks;
+    synchronized int checkStall() {
+        stalledChecks = frames.isEmpty() ? 0 : stalledChecks + 1;
+        return stalledChecks;
     }
 
     synchronized long bytes() {
@@ -128,13 +128,13 @@ final class WatchQueue {
                     break;
                 }
                 bytes -= next.sizeBytes();
-                looks = 0;
+                stalledChecks = 0;
             }
             client.accept(next);
             next.written(); // also if the call had ended and the frame was dropped
         }
-        if (takeRoomAwaited()) {
-            onRoom.run();
+        if (takeCapacityAwaited()) {
+            onCapacity.run();
         }
     }
 
@@ -142,10 +142,10 @@ final class WatchQueue {
      * Returns whether to call {@code onRoom} now. Waits until the queue is half empty, so that the hub is not notified
      * for every frame.
      */
-    private synchronized boolean takeRoomAwaited() {
-        boolean call = roomAwaited && !closed && bytes <= bytesMax / 2 && !memory.isFull();
+    private synchronized boolean takeCapacityAwaited() {
+        boolean call = capacityAwaited && !closed && bytes <= bytesMax / 2 && !memory.isFull();
         if (call) {
-            roomAwaited = false;
+            capacityAwaited = false;
         }
         return call;
     }

@@ -25,7 +25,7 @@ final class WatchService implements BindableService {
     /** The bytes that may be queued for one client before its watches fall back to catching up from the history. */
     static final long QUEUE_BYTES_MAX = 4L << 20;
 
-    static final int STALLED_LOOKS = 2;
+    static final int STALLED_CHECKS = 2;
 
     /**
      * The error for a stalled client. Clients resume their watches after UNAVAILABLE; any other code would end them.
@@ -74,17 +74,17 @@ final class WatchService implements BindableService {
 
     /**
      * Checks for stalled clients; must be called once a second. While watch memory is low, closes the streams whose
-     * clients have read nothing for {@link #STALLED_LOOKS} checks, largest queue first. Those clients resume after the
+     * clients have read nothing for {@link #STALLED_CHECKS} checks, largest queue first. Those clients resume after the
      * last event they read.
      */
-    void look() {
+    void closeStalledStreams() {
         List<Stalled> stalled = open.stream()
-                .filter(watch -> watch.queue().look() >= STALLED_LOOKS)
+                .filter(watch -> watch.queue().checkStall() >= STALLED_CHECKS)
                 .map(watch -> new Stalled(watch, watch.queue().bytes()))
                 .sorted(Comparator.comparingLong(Stalled::bytes).reversed())
                 .toList();
         for (Stalled client : stalled) {
-            if (!memory.isShort()) {
+            if (!memory.isLow()) {
                 break;
             }
             client.watch().close(UNREAD);

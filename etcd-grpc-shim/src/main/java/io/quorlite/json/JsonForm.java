@@ -12,7 +12,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.quorlite.server.HttpForm;
+import io.quorlite.server.HttpEncoding;
 import io.quorlite.server.HttpReply;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  * The JSON encoding of one gRPC method's messages. Requests may use the proto or the lowerCamelCase name of a field.
  * Unknown fields are ignored.
  */
-public final class JsonForm implements HttpForm {
+public final class JsonForm implements HttpEncoding {
     /** An upper estimate of the heap that parsing one JSON value takes, excluding its text. */
     private static final int VALUE_BYTES = 256;
 
@@ -62,7 +62,7 @@ public final class JsonForm implements HttpForm {
      * stream. A blank body yields one empty message.
      */
     @Override
-    public List<byte[]> requests(InputStream body, LongConsumer memory) {
+    public List<byte[]> parseRequests(InputStream body, LongConsumer memory) {
         Descriptor type = schema().getInputType();
         boolean many = !method.getType().clientSendsOneMessage();
         try {
@@ -164,13 +164,13 @@ public final class JsonForm implements HttpForm {
     }
 
     @Override
-    public void answer(InputStream message, OutputStream body) throws IOException {
+    public void writeResponse(InputStream message, OutputStream body) throws IOException {
         boolean one = method.getType().serverSendsOneMessage();
         JsonWriter.write(schema().getOutputType(), message, one ? "" : "{\"result\":", one ? "" : "}\n", body);
     }
 
     @Override
-    public HttpReply refusal(Status status) {
-        return JsonRefusal.of(status, !method.getType().serverSendsOneMessage());
+    public HttpReply errorReply(Status status) {
+        return JsonErrors.of(status, !method.getType().serverSendsOneMessage());
     }
 }

@@ -176,13 +176,13 @@ final class JsonWriter {
                 case '\n' -> ascii("\\n");
                 case '\r' -> ascii("\\r");
                 case '\t' -> ascii("\\t");
-                default -> letter(b);
+                default -> character(b);
             }
         }
         put('"');
     }
 
-    private void letter(byte b) throws IOException {
+    private void character(byte b) throws IOException {
         if (b >= 0 && b < ' ') {
             ascii("\\u00");
             put(HEX[b >> 4]);

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A key and algorithm for signing and verifying JSON Web Tokens. Immutable and thread-safe. */
 public final class JwtKey {
-    private final JwtMethod method;
+    private final JwtAlgorithm method;
     private final @Nullable Key signing;
-    private final Key checking;
+    private final Key verifying;
     private final String header;
 
-    private JwtKey(JwtMethod method, @Nullable Key signing, Key checking) {
+    private JwtKey(JwtAlgorithm method, @Nullable Key signing, Key verifying) {
         this.method = method;
         this.signing = signing;
-        this.checking = checking;
+        this.verifying = verifying;
         JsonObject header = new JsonObject();
         header.addProperty("alg", method.name());
         header.addProperty("typ", "JWT");
@@ -38,15 +38,15 @@ public final class JwtKey {
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */
     public static JwtKey of(String method, byte @Nullable [] own, byte @Nullable [] open) {
-        JwtMethod known = JwtMethod.of(method);
+        JwtAlgorithm known = JwtAlgorithm.of(method);
         JwtKey key = known.isSymmetric() ? shared(known, own) : pair(known, own, open);
-        if (key.signs() && key.read(key.sign(new JsonObject())).isEmpty()) {
+        if (key.canSign() && key.verify(key.sign(new JsonObject())).isEmpty()) {
             throw new IllegalArgumentException("the public key does not match the private key");
         }
         return key;
     }
 
-    private static JwtKey shared(JwtMethod method, byte @Nullable [] secret) {
+    private static JwtKey shared(JwtAlgorithm method, byte @Nullable [] secret) {
         if (secret == null || secret.length == 0) {
             throw new IllegalArgumentException(
                     method.name() + " needs a private key: a non-empty shared secret of any bytes");
@@ -55,7 +55,7 @@ public final class JwtKey {
         return new JwtKey(method, key, key);
     }
 
-    private static JwtKey pair(JwtMethod method, byte @Nullable [] own, byte @Nullable [] open) {
+    private static JwtKey pair(JwtAlgorithm method, byte @Nullable [] own, byte @Nullable [] open) {
         PemKeys keys = new PemKeys(method.keyAlgorithm());
         JwtKey key;
         if (own != null) {
@@ -66,19 +66,19 @@ public final class JwtKey {
             throw new IllegalArgumentException(
                     method.name() + " needs a private key to sign tokens, or a public key to only verify them");
         }
-        method.require(key.checking);
+        method.require(key.verifying);
         return key;
     }
 
     /** Returns whether this key can sign as well as verify. */
-    public boolean signs() {
+    public boolean canSign() {
         return signing != null;
     }
 
     /**
      * Returns a signed token with the given claims.
      *
-     * @throws IllegalStateException if this key can only verify (see {@link #signs})
+     * @throws IllegalStateException if this key can only verify (see {@link #canSign})
      */
     public String sign(JsonObject claims) {
         if (signing == null) {
@@ -93,14 +93,14 @@ public final class JwtKey {
     }
 
     /** Returns the claims of a token that was signed with this key, or empty for any other string. */
-    public Optional<JsonObject> read(String token) {
+    public Optional<JsonObject> verify(String token) {
         String[] parts = token.split("\\.", -1);
         if (parts.length != 3) {
             return Optional.empty();
         }
         try {
             byte[] signed = ascii(parts[0] + "." + parts[1]);
-            return method.isSigned(checking, signed, decode(parts[2])) && isOurs(object(parts[0]))
+            return method.verify(verifying, signed, decode(parts[2])) && hasExpectedAlgorithm(object(parts[0]))
                     ? Optional.of(object(parts[1]))
                     : Optional.empty();
         } catch (GeneralSecurityException | IllegalArgumentException | JsonParseException e) {
@@ -108,7 +108,7 @@ public final class JwtKey {
         }
     }
 
-    private boolean isOurs(JsonObject header) {
+    private boolean hasExpectedAlgorithm(JsonObject header) {
         JsonElement named = header.get("alg");
         return named != null && named.isJsonPrimitive() && named.getAsString().equals(method.name());
     }

@@ -53,7 +53,8 @@ record PemKeys(String algorithm) {
     PublicKey publicKeyOf(byte[] pem) {
         return read(
                 "private",
-                () -> publicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(open(parameters(pem)))));
+                () -> publicKey(
+                        SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(publicParameters(parameters(pem)))));
     }
 
     /** Reads a public key from a PEM public key or certificate. */
@@ -95,7 +96,7 @@ record PemKeys(String algorithm) {
         return new PrivateKeyInfo(new AlgorithmIdentifier(algorithm, parameters), key);
     }
 
-    private static AsymmetricKeyParameter open(AsymmetricKeyParameter own) {
+    private static AsymmetricKeyParameter publicParameters(AsymmetricKeyParameter own) {
         if (own instanceof RSAPrivateCrtKeyParameters key) {
             return new RSAKeyParameters(false, key.getModulus(), key.getPublicExponent());
         }

@@ -23,7 +23,7 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private final String clients;
     private final int max;
     private final AtomicInteger open = new AtomicInteger();
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean warned = new AtomicBoolean();
     private final Set<Channel> paused = ConcurrentHashMap.newKeySet();
 
     /**
@@ -47,7 +47,7 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     }
 
     private void pause(Channel listening) {
-        if (told.compareAndSet(false, true)) {
+        if (warned.compareAndSet(false, true)) {
             LOG.warn(
                     "connection limit reached: {} {} are connected; new connections wait until others close",
                     max,

@@ -75,7 +75,7 @@ public final class CallCounts extends ServerStreamTracer.Factory {
             return UNCOUNTED;
         }
         CallListener hearing = listener;
-        return hearing == null ? new Call(method) : new HeardCall(method, hearing, headers.get(TRACE_PARENT));
+        return hearing == null ? new Call(method) : new ObservedCall(method, hearing, headers.get(TRACE_PARENT));
     }
 
     /** The metrics of one gRPC method. */
@@ -169,11 +169,11 @@ public final class CallCounts extends ServerStreamTracer.Factory {
         }
     }
 
-    private final class HeardCall extends Call {
+    private final class ObservedCall extends Call {
         private final CallListener listener;
         private final @Nullable String traceParent;
 
-        HeardCall(Method method, CallListener listener, @Nullable String traceParent) {
+        ObservedCall(Method method, CallListener listener, @Nullable String traceParent) {
             super(method);
             this.listener = listener;
             this.traceParent = traceParent;

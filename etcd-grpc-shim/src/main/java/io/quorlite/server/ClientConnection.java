@@ -20,7 +20,7 @@ public final class ClientConnection {
     static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("client-connection");
 
     /** The number of consecutive checks without progress after which a client counts as stalled. */
-    static final int STALLED_LOOKS = 5;
+    static final int STALLED_CHECKS = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -35,7 +35,7 @@ public final class ClientConnection {
 
     private final Channel channel;
     private final @Nullable GrpcHttp2ConnectionHandler http2;
-    private final UnreadAnswers all;
+    private final ResponseMemoryLimiter all;
     private final AtomicLong unread = new AtomicLong();
     /**
      * The calls with a large response that was sent since the last check or was still unread at that check, by stream
@@ -44,9 +44,9 @@ public final class ClientConnection {
     private final Map<Integer, Unread> large = new ConcurrentHashMap<>(1);
 
     private volatile boolean taken;
-    private int looks; // checks without progress; used only by the checking thread
+    private int stalledChecks; // checks without progress; used only by the checking thread
 
-    private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, UnreadAnswers all) {
+    private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
         this.channel = channel;
         this.http2 = http2;
         this.all = all;
@@ -57,7 +57,8 @@ public final class ClientConnection {
      *
      * @param http2 null for an HTTP/1.1 connection
      */
-    static ClientConnection open(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, UnreadAnswers all) {
+    static ClientConnection open(
+            Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
         ClientConnection connection = new ClientConnection(channel, http2, all);
         all.add(connection);
         var unused = channel.closeFuture().addListener(closed -> all.remove(connection));
@@ -86,8 +87,8 @@ public final class ClientConnection {
         private final ClientConnection connection;
         private final int stream;
         private final AtomicLong bytes = new AtomicLong();
-        private volatile boolean leaving;
-        private int looks; // used only by the checking thread
+        private volatile boolean progressed;
+        private int stalledChecks; // used only by the checking thread
 
         private Unread(ClientConnection connection, int stream) {
             this.connection = connection;
@@ -109,7 +110,7 @@ public final class ClientConnection {
         }
 
         /** Records that the client has read everything sent so far. */
-        void taken() {
+        void markRead() {
             long now = bytes.get();
             if (now > 0 && bytes.compareAndSet(now, 0)) {
                 connection.taken(now);
@@ -129,10 +130,10 @@ public final class ClientConnection {
         }
 
         /** Runs one stall check, and returns the number of checks since the client last read part of this response. */
-        private int look() {
-            looks = leaving ? 0 : looks + 1;
-            leaving = false;
-            return looks;
+        private int checkStall() {
+            stalledChecks = progressed ? 0 : stalledChecks + 1;
+            progressed = false;
+            return stalledChecks;
         }
     }
 
@@ -140,13 +141,13 @@ public final class ClientConnection {
      * Records progress: part of the response on {@code stream} is being written, so the client has read the previous
      * part.
      */
-    void leaves(int stream) {
+    void recordProgress(int stream) {
         if (!taken) {
             taken = true;
         }
         Unread answer = large.isEmpty() ? null : large.get(stream);
         if (answer != null) {
-            answer.leaving = true;
+            answer.progressed = true;
         }
     }
 
@@ -169,21 +170,21 @@ public final class ClientConnection {
 
     /**
      * Runs one stall check. Returns whether the client has read nothing at all, or nothing of some large response, for
-     * {@link #STALLED_LOOKS} checks.
+     * {@link #STALLED_CHECKS} checks.
      */
     boolean isStalled() {
-        looks = taken || unread.get() <= 0 ? 0 : looks + 1;
+        stalledChecks = taken || unread.get() <= 0 ? 0 : stalledChecks + 1;
         taken = false;
-        boolean stalled = looks >= STALLED_LOOKS;
+        boolean stalled = stalledChecks >= STALLED_CHECKS;
         large.values().removeIf(one -> !one.isLarge());
         for (Unread one : large.values()) {
-            stalled |= one.look() >= STALLED_LOOKS;
+            stalled |= one.checkStall() >= STALLED_CHECKS;
         }
         return stalled;
     }
 
     /** Closes the connection to reclaim the memory of its unread responses. */
-    void letGo(String why) {
+    void evict(String why) {
         close("the client left " + (unreadBytes() >> 10) + " KiB of responses unread", why);
     }
 

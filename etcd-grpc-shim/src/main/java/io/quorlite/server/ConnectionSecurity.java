@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * every three seconds, to detect revocation. Thread-safe.
  */
 public final class ConnectionSecurity {
-    private static final long LOOK_SECONDS = 3;
+    private static final long RECHECK_SECONDS = 3;
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     /**
      * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both wants a probe,
@@ -31,7 +31,7 @@ public final class ConnectionSecurity {
 
     private final TlsIdentity identity;
     private final CertificateCheck check;
-    private final RefusalLog log = new RefusalLog(LoggerFactory.getLogger(ConnectionSecurity.class));
+    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(ConnectionSecurity.class));
 
     public ConnectionSecurity(TlsIdentity identity, CertificateCheck check) {
         this.identity = identity;
@@ -57,40 +57,41 @@ public final class ConnectionSecurity {
         if (!handshake.isSuccess()) {
             // Do not log clients that just disconnect, as API servers do at startup.
             if (!(handshake.cause() instanceof ClosedChannelException)) {
-                tell(channel, handshake.cause().getMessage());
+                logRejection(channel, handshake.cause().getMessage());
             }
             return false; // the TLS handler closes the channel
         }
-        if (refused(channel, tls)) {
+        if (closeIfRejected(channel, tls)) {
             return false;
         }
         Future<?> looks = ctx.executor()
-                .scheduleAtFixedRate(() -> refused(channel, tls), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+                .scheduleAtFixedRate(
+                        () -> closeIfRejected(channel, tls), RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
         var unused = channel.closeFuture().addListener(closed -> looks.cancel(false));
         return true;
     }
 
-    private boolean refused(Channel channel, SslHandler tls) {
-        String refusal = refusal(tls.engine());
+    private boolean closeIfRejected(Channel channel, SslHandler tls) {
+        String refusal = rejectionReason(tls.engine());
         if (refusal == null) {
             return false;
         }
-        tell(channel, refusal);
-        cut(channel, tls);
+        logRejection(channel, refusal);
+        closeAbruptly(channel, tls);
         return true;
     }
 
     /** Closes the connection below the gRPC handler, whose graceful close would wait forever for open watches. */
-    private static void cut(Channel channel, SslHandler tls) {
+    private static void closeAbruptly(Channel channel, SslHandler tls) {
         ChannelHandlerContext below = channel.pipeline().context(tls);
         var unused = below == null ? channel.close() : below.close();
     }
 
-    private void tell(Channel channel, @Nullable String reason) {
-        log.tell("rejected the connection from {}: {}", channel.remoteAddress(), reason);
+    private void logRejection(Channel channel, @Nullable String reason) {
+        log.log("rejected the connection from {}: {}", channel.remoteAddress(), reason);
     }
 
-    private @Nullable String refusal(SSLEngine engine) {
+    private @Nullable String rejectionReason(SSLEngine engine) {
         try {
             return check.refusal((X509Certificate) engine.getSession().getPeerCertificates()[0], 0);
         } catch (SSLPeerUnverifiedException e) {

@@ -11,7 +11,7 @@ public final class EncodedMessages {
      * A marshaller that passes encoded messages through without copying. gRPC's own version copies them, which is
      * unnecessary here because a request is read within {@code onMessage}, while its stream is still open.
      */
-    public static final MethodDescriptor.Marshaller<InputStream> AS_THEY_COME = new MethodDescriptor.Marshaller<>() {
+    public static final MethodDescriptor.Marshaller<InputStream> PASS_THROUGH = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream message) {
             return message;
@@ -28,7 +28,7 @@ public final class EncodedMessages {
     /** Returns {@code service} adapted to exchange encoded messages, or unchanged if it already does. */
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
         boolean already = service.getMethods().stream()
-                .allMatch(method -> method.getMethodDescriptor().getRequestMarshaller() == AS_THEY_COME);
-        return already ? service : ServerInterceptors.useMarshalledMessages(service, AS_THEY_COME);
+                .allMatch(method -> method.getMethodDescriptor().getRequestMarshaller() == PASS_THROUGH);
+        return already ? service : ServerInterceptors.useMarshalledMessages(service, PASS_THROUGH);
     }
 }

@@ -17,7 +17,7 @@ public final class EncodedReply {
 
     /** The owner of a message's parts. It is notified once, when the message no longer needs them. */
     public interface Lender {
-        void giveBack(List<byte[]> parts);
+        void release(List<byte[]> parts);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class EncodedReply {
     public void written() {
         if (lender != null && !written) {
             written = true;
-            lender.giveBack(parts);
+            lender.release(parts);
         }
     }
 

@@ -21,16 +21,16 @@ final class GrpcLog implements Filter {
             .map(name -> Logger.getLogger(PACKAGE + name))
             .toList();
 
-    private static final RefusalLog LOG = new RefusalLog(LoggerFactory.getLogger(GrpcLog.class));
+    private static final RejectionLog LOG = new RejectionLog(LoggerFactory.getLogger(GrpcLog.class));
 
-    private final @Nullable Filter before;
+    private final @Nullable Filter delegate;
 
-    private GrpcLog(@Nullable Filter before) {
-        this.before = before;
+    private GrpcLog(@Nullable Filter delegate) {
+        this.delegate = delegate;
     }
 
     /** Installs the filter. Idempotent. */
-    static synchronized void shorten() {
+    static synchronized void install() {
         for (Logger logger : LOGGERS) {
             if (!(logger.getFilter() instanceof GrpcLog)) {
                 logger.setFilter(new GrpcLog(logger.getFilter()));
@@ -41,9 +41,9 @@ final class GrpcLog implements Filter {
     @Override
     public boolean isLoggable(LogRecord told) {
         if (told.getThrown() instanceof Http2Exception mistake) {
-            LOG.tell("closed a client's connection or stream after an HTTP/2 protocol error: {}", mistake.getMessage());
+            LOG.log("closed a client's connection or stream after an HTTP/2 protocol error: {}", mistake.getMessage());
             return false;
         }
-        return before == null || before.isLoggable(told);
+        return delegate == null || delegate.isLoggable(told);
     }
 }

@@ -34,42 +34,42 @@ public final class GrpcServer {
     private static final long STOP_GRACE_SECONDS = 2;
 
     /** The interval of the check for stalled clients. */
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long STALL_CHECK_MILLIS = 1_000;
 
     private final PortConfig config;
     private final List<ServiceFamily> families;
     private final List<ServerServiceDefinition> services = new ArrayList<>();
-    private final HttpSide http;
-    private final UnreadAnswers answers;
+    private final HttpServerContext http;
+    private final ResponseMemoryLimiter responseMemory;
     private final CallCounts calls;
     private final LeaderGate gate;
-    private final AnswerMeter meter;
+    private final ResponseMeter meter;
     private final MetadataLimit metadata = new MetadataLimit();
     private final AcceptLimit connections;
-    private final EventLoops loops;
+    private final ServerEventLoops loops;
     private final List<Server> servers = new ArrayList<>();
     private final List<Future<?>> timers;
 
     private GrpcServer(
             PortConfig config,
             ReplicationView replication,
-            UnreadAnswers answers,
+            ResponseMemoryLimiter responseMemory,
             CallCounts calls,
             List<ServiceFamily> families,
-            EventLoops loops) {
+            ServerEventLoops loops) {
         this.config = config;
         this.families = families;
-        this.answers = answers;
+        this.responseMemory = responseMemory;
         this.calls = calls;
         this.gate = new LeaderGate(replication::hasLeader);
-        this.meter = new AnswerMeter(config.clients().streamsMax());
+        this.meter = new ResponseMeter(config.clients().streamsMax());
         this.loops = loops;
         families.forEach(this::add);
-        this.http = new HttpSide(
+        this.http = new HttpServerContext(
                 HttpPaths.of(families),
                 new HttpMethods(families, services),
-                new WebPages(config.pageOrigins()),
-                answers,
+                new CorsPolicy(config.pageOrigins()),
+                responseMemory,
                 calls,
                 config.messageBytesMax());
         List<List<SocketAddress>> kinds = byKind(config.listen());
@@ -84,7 +84,7 @@ public final class GrpcServer {
         }
         this.timers = List.of(
                 every(LeaderGate.intervalMillis(config.electionTimeout()), gate::electionTimeoutPassed),
-                every(LOOK_MILLIS, this::lookAtSlowClients));
+                every(STALL_CHECK_MILLIS, this::checkStalledClients));
     }
 
     /**
@@ -97,12 +97,12 @@ public final class GrpcServer {
     public static GrpcServer start(
             PortConfig config,
             ReplicationView replication,
-            UnreadAnswers answers,
+            ResponseMemoryLimiter answers,
             CallCounts calls,
             List<ServiceFamily> families)
             throws IOException {
-        GrpcLog.shorten();
-        EventLoops loops = EventLoops.open();
+        GrpcLog.install();
+        ServerEventLoops loops = ServerEventLoops.open();
         GrpcServer server;
         try {
             server = new GrpcServer(config, replication, answers, calls, families, loops);
@@ -159,9 +159,9 @@ public final class GrpcServer {
         loops.close();
     }
 
-    private void lookAtSlowClients() {
-        answers.look();
-        families.forEach(ServiceFamily::look);
+    private void checkStalledClients() {
+        responseMemory.evictStalledClients();
+        families.forEach(ServiceFamily::checkStalledClients);
     }
 
     private Future<?> every(long millis, Runnable task) {
@@ -220,11 +220,11 @@ public final class GrpcServer {
 
     /** Wraps the family's services with the interceptors and metrics that apply to both gRPC and HTTP/1.1 calls. */
     private void add(ServiceFamily family) {
-        Refusals refusals = new Refusals(family::status);
-        ServerInterceptor metered = meter.refusingIn(refusals, family::waits);
-        ServerInterceptor guarded = gate.refusingWith(refusals.noLeader());
+        ErrorStatuses refusals = new ErrorStatuses(family::status);
+        ServerInterceptor metered = meter.interceptor(refusals, family::waits);
+        ServerInterceptor guarded = gate.interceptor(refusals.noLeader());
         for (BindableService service : family.services()) {
-            ServerServiceDefinition definition = MalformedRequests.answeredBy(service, metered);
+            ServerServiceDefinition definition = MalformedRequests.wrap(service, metered);
             calls.add(definition.getServiceDescriptor());
             services.add(ServerInterceptors.intercept(definition, guarded));
         }

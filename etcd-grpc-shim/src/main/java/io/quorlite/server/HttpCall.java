@@ -33,8 +33,8 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     private final MethodDescriptor<InputStream, InputStream> method;
-    private final HttpForm form;
-    private final HttpAnswer answer;
+    private final HttpEncoding form;
+    private final HttpResponseWriter response;
     private final Channel channel;
     private final Attributes attributes;
     private final ClientConnection connection;
@@ -55,12 +55,12 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private boolean begun;
     private int sent;
     /**
-     * The bytes by which pending responses in the client's encoding exceed their protobuf size. {@link AnswerMeter}
+     * The bytes by which pending responses in the client's encoding exceed their protobuf size. {@link ResponseMeter}
      * counts only the protobuf size.
      */
     private long uncounted;
 
-    private @Nullable BodyParts only; // the response of a unary method
+    private @Nullable BodyBuffers unaryResponse; // the response of a unary method
 
     /**
      * Creates the call.
@@ -69,9 +69,9 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
      */
     HttpCall(
             MethodDescriptor<InputStream, InputStream> method,
-            HttpForm form,
+            HttpEncoding form,
             List<byte[]> requests,
-            HttpAnswer answer,
+            HttpResponseWriter response,
             Channel channel,
             Attributes attributes,
             ClientConnection connection,
@@ -79,7 +79,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         this.method = method;
         this.form = form;
         this.requests = new ArrayDeque<>(requests);
-        this.answer = answer;
+        this.response = response;
         this.channel = channel;
         this.attributes = attributes;
         this.connection = connection;
@@ -101,7 +101,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             tracer.inboundUncompressedSize(request.length);
         }
         listener = service.startCall(this, headers);
-        heard(listener::onReady);
+        invokeListener(listener::onReady);
         deliver();
     }
 
@@ -121,7 +121,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         if (!closed) {
             closed = true;
             cancelled = true;
-            refuse(status);
+            sendError(status);
         }
     }
 
@@ -141,11 +141,11 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
 
     @Override
     public void sendMessage(InputStream message) {
-        BodyParts parts = new BodyParts(channel.alloc());
+        BodyBuffers parts = new BodyBuffers(channel.alloc());
         long longer;
         try {
             int size = message.available();
-            form.answer(message, parts);
+            form.writeResponse(message, parts);
             longer = Math.max(0, parts.bytes() - size);
             tracer.outboundMessage(sent++);
             tracer.outboundUncompressedSize(size);
@@ -205,16 +205,16 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         while (!closed && requested > 0 && !requests.isEmpty()) {
             requested--;
             InputStream request = new ByteArrayInputStream(requests.remove());
-            heard(() -> service.onMessage(request));
+            invokeListener(() -> service.onMessage(request));
         }
         if (!closed && !halfClosed && requests.isEmpty()) {
             halfClosed = true;
-            heard(service::onHalfClose);
+            invokeListener(service::onHalfClose);
         }
         delivering = false;
     }
 
-    private void heard(Runnable event) {
+    private void invokeListener(Runnable event) {
         try {
             event.run();
         } catch (RuntimeException broken) {
@@ -223,7 +223,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         }
     }
 
-    private void send(BodyParts parts, long longer) {
+    private void send(BodyBuffers parts, long longer) {
         if (closed) {
             parts.release();
             return;
@@ -231,67 +231,67 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         uncounted += longer;
         connection.sent(longer);
         if (method.getType().serverSendsOneMessage()) {
-            only = parts;
+            unaryResponse = parts;
         } else {
             if (!begun) {
                 begun = true;
-                answer.begin(form.contentType());
+                response.begin(form.contentType());
             }
             write(parts);
-            answer.flush();
+            response.flush();
         }
     }
 
-    private void write(BodyParts parts) {
+    private void write(BodyBuffers parts) {
         for (ByteBuf part : parts.parts()) {
             int bytes = part.readableBytes();
-            var unused = answer.part(part).addListener(left -> left(bytes));
+            var unused = response.part(part).addListener(left -> onWritten(bytes));
         }
     }
 
-    private void left(int bytes) {
-        connection.leaves(ClientConnection.ONLY_STREAM);
+    private void onWritten(int bytes) {
+        connection.recordProgress(ClientConnection.ONLY_STREAM);
         long before = unsentBytes.getAndAdd(-bytes);
         if (before == bytes) {
-            giveBack();
+            releaseMemory();
         }
         if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX && !closed && listener != null) {
-            heard(listener::onReady);
+            invokeListener(listener::onReady);
         }
     }
 
-    private void giveBack() {
+    private void releaseMemory() {
         connection.taken(uncounted);
         uncounted = 0;
     }
 
     private void finish(Status status) {
         if (!status.isOk()) {
-            refuse(status);
+            sendError(status);
             return;
         }
-        if (only != null) {
-            answer.begin(form.contentType(), only.bytes());
-            write(only);
-            only = null;
+        if (unaryResponse != null) {
+            response.begin(form.contentType(), unaryResponse.bytes());
+            write(unaryResponse);
+            unaryResponse = null;
         } else if (!begun) {
-            answer.begin(form.contentType());
+            response.begin(form.contentType());
         }
-        endAfter(answer.end(), status);
+        endAfter(response.end(), status);
     }
 
-    private void refuse(Status status) {
-        HttpReply refusal = form.refusal(status);
+    private void sendError(Status status) {
+        HttpReply refusal = form.errorReply(status);
         if (!begun) {
-            endAfter(answer.send(refusal), status);
+            endAfter(response.send(refusal), status);
             return;
         }
-        BodyParts last = new BodyParts(channel.alloc());
+        BodyBuffers last = new BodyBuffers(channel.alloc());
         byte[] text = refusal.body().getBytes(StandardCharsets.UTF_8);
         last.write(text, 0, text.length);
         unsentBytes.addAndGet(last.bytes());
         write(last);
-        endAfter(answer.end(), status);
+        endAfter(response.end(), status);
     }
 
     private void endAfter(ChannelFuture last, Status status) {
@@ -309,14 +309,14 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             return;
         }
         ended = true;
-        if (only != null) {
-            only.release();
-            only = null;
+        if (unaryResponse != null) {
+            unaryResponse.release();
+            unaryResponse = null;
         }
-        giveBack();
+        releaseMemory();
         tracer.streamClosed(status);
         if (listener != null) {
-            heard(cancelled ? listener::onCancel : listener::onComplete);
+            invokeListener(cancelled ? listener::onCancel : listener::onComplete);
         }
         onEnd.run();
     }

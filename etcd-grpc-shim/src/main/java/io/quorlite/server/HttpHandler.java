@@ -40,69 +40,69 @@ final class HttpHandler extends ChannelDuplexHandler {
     private static final long UNREAD_SECONDS_MAX = 30;
 
     /** How long the rest of a rejected request is read and discarded before the connection is closed. */
-    private static final long REST_SECONDS_MAX = 5;
+    private static final long LINGER_SECONDS_MAX = 5;
 
     /** The size up to which a probe response or request parsing gets memory even above the limit. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    private final HttpSide side;
+    private final HttpServerContext shared;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>(1);
-    private boolean answering;
+    private boolean serving;
     /** Whether the server is stopping, so that the connection closes after the current request. */
-    private boolean leaving;
+    private boolean closing;
 
     private @Nullable HttpCall call;
     private @Nullable ClientConnection connection;
 
-    HttpHandler(HttpSide side) {
-        this.side = side;
+    HttpHandler(HttpServerContext shared) {
+        this.shared = shared;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object request) {
         waiting.add((FullHttpRequest) request);
-        if (answering) {
+        if (serving) {
             ctx.channel().config().setAutoRead(false);
         } else {
-            answerNext(ctx);
+            serveNext(ctx);
         }
     }
 
-    private void answerNext(ChannelHandlerContext ctx) {
+    private void serveNext(ChannelHandlerContext ctx) {
         FullHttpRequest request = waiting.poll();
-        answering = request != null;
+        serving = request != null;
         if (request == null) {
             ctx.channel().config().setAutoRead(true);
             return;
         }
         int bytes = request.content().readableBytes();
         try {
-            answer(ctx, request, new HttpAnswer(ctx, request, side.pages()));
+            serve(ctx, request, new HttpResponseWriter(ctx, request, shared.pages()));
         } finally {
             request.release();
-            side.answers().count(-bytes);
+            shared.answers().count(-bytes);
         }
     }
 
-    private void answer(ChannelHandlerContext ctx, FullHttpRequest request, HttpAnswer answer) {
+    private void serve(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter answer) {
         if (!request.decoderResult().isSuccess()) {
-            var unused = answer.send(HttpReply.error(400, "400 Bad Request")).addListener(sent -> closeBehindRest(ctx));
+            var unused = answer.send(HttpReply.error(400, "400 Bad Request")).addListener(sent -> lingerAndClose(ctx));
             return;
         }
         String path = new QueryStringDecoder(request.uri()).path();
-        HttpMethods.Served method = side.methods().find(path);
-        HttpForm form = method == null ? side.methods().formNear(path) : method.form();
-        String page = side.pages().refused(request.headers());
+        HttpMethods.Served method = shared.methods().find(path);
+        HttpEncoding form = method == null ? shared.methods().encodingForPrefix(path) : method.form();
+        String page = shared.pages().rejectedOrigin(request.headers());
         if (request.method().equals(HttpMethod.OPTIONS) && request.headers().contains(HttpHeaderNames.ORIGIN)) {
             send(ctx, answer, page == null ? HttpReply.ok("") : HttpReply.error(403, refusal(page)));
         } else if (form == null) {
             probe(ctx, request, answer);
         } else if (page != null) {
-            send(ctx, answer, form.refusal(Status.PERMISSION_DENIED.withDescription(refusal(page))));
+            send(ctx, answer, form.errorReply(Status.PERMISSION_DENIED.withDescription(refusal(page))));
         } else if (method == null) {
-            send(ctx, answer, form.refusal(Status.NOT_FOUND.withDescription("Not Found")));
+            send(ctx, answer, form.errorReply(Status.NOT_FOUND.withDescription("Not Found")));
         } else if (!request.method().equals(HttpMethod.POST)) {
-            send(ctx, answer, form.refusal(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
+            send(ctx, answer, form.errorReply(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
         } else {
             call(ctx, request, method, answer);
         }
@@ -115,9 +115,9 @@ final class HttpHandler extends ChannelDuplexHandler {
 
     // probes
 
-    private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpAnswer answer) {
+    private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter answer) {
         String uri = request.uri();
-        var unused = side.probes()
+        var unused = shared.probes()
                 .answer(request.method().name(), uri)
                 .exceptionally(failure -> {
                     LOG.warn("the probe {} failed", uri, failure);
@@ -126,7 +126,7 @@ final class HttpHandler extends ChannelDuplexHandler {
                 .thenAccept(reply -> ctx.executor().execute(() -> send(ctx, answer, reply)));
     }
 
-    private void send(ChannelHandlerContext ctx, HttpAnswer answer, HttpReply reply) {
+    private void send(ChannelHandlerContext ctx, HttpResponseWriter answer, HttpReply reply) {
         int bytes = reply.body().length();
         try {
             take(bytes);
@@ -139,19 +139,19 @@ final class HttpHandler extends ChannelDuplexHandler {
                 ? null
                 : ctx.executor().schedule((Runnable) ctx::close, UNREAD_SECONDS_MAX, TimeUnit.SECONDS);
         var unused = written.addListener(done -> {
-            side.answers().count(-bytes);
+            shared.answers().count(-bytes);
             if (patience != null) {
                 patience.cancel(false);
             }
-            answered(ctx, answer);
+            onResponseSent(ctx, answer);
         });
     }
 
     private void take(long bytes) {
         if (bytes <= SMALL_BYTES) {
-            side.answers().count(bytes);
+            shared.answers().count(bytes);
         } else {
-            side.answers().reserve(bytes);
+            shared.answers().reserve(bytes);
         }
     }
 
@@ -159,9 +159,9 @@ final class HttpHandler extends ChannelDuplexHandler {
      * Closes the connection or schedules the next request. Scheduling avoids deep recursion and yields the event loop
      * if many requests are pipelined.
      */
-    private void answered(ChannelHandlerContext ctx, HttpAnswer answer) {
-        if (answer.keepsAlive() && !leaving) {
-            ctx.executor().execute(() -> answerNext(ctx));
+    private void onResponseSent(ChannelHandlerContext ctx, HttpResponseWriter answer) {
+        if (answer.keepsAlive() && !closing) {
+            ctx.executor().execute(() -> serveNext(ctx));
         } else {
             var unused = ctx.close();
         }
@@ -170,17 +170,17 @@ final class HttpHandler extends ChannelDuplexHandler {
     // calls
 
     private void call(
-            ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpAnswer answer) {
-        HttpForm form = method.form();
+            ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpResponseWriter answer) {
+        HttpEncoding form = method.form();
         List<byte[]> messages;
         try {
             messages = messages(form, request);
             messages.forEach(this::requireSize);
         } catch (StatusRuntimeException none) {
-            send(ctx, answer, form.refusal(none.getStatus()));
+            send(ctx, answer, form.errorReply(none.getStatus()));
             return;
         } catch (DatastoreException full) {
-            send(ctx, answer, form.refusal(Status.UNAVAILABLE.withDescription(full.getMessage())));
+            send(ctx, answer, form.errorReply(Status.UNAVAILABLE.withDescription(full.getMessage())));
             return;
         }
         Metadata headers = HttpMetadata.of(request.headers());
@@ -195,7 +195,7 @@ final class HttpHandler extends ChannelDuplexHandler {
                 ctx.channel(),
                 attributes(ctx, client),
                 client,
-                side.counts()
+                shared.counts()
                         .newServerStreamTracer(definition.getMethodDescriptor().getFullMethodName(), headers));
         call = begun;
         Future<?> patience = timeoutNanos == null
@@ -206,7 +206,7 @@ final class HttpHandler extends ChannelDuplexHandler {
             if (patience != null) {
                 patience.cancel(false);
             }
-            answered(ctx, answer);
+            onResponseSent(ctx, answer);
         });
         begun.start(definition.getServerCallHandler(), headers);
     }
@@ -214,30 +214,30 @@ final class HttpHandler extends ChannelDuplexHandler {
     /**
      * Parses the request body within the memory limit. The limit matters because the caller is not authenticated yet.
      */
-    private List<byte[]> messages(HttpForm form, FullHttpRequest request) {
+    private List<byte[]> messages(HttpEncoding form, FullHttpRequest request) {
         AtomicLong taken = new AtomicLong();
         try {
-            return form.requests(new ByteBufInputStream(request.content()), bytes -> {
+            return form.parseRequests(new ByteBufInputStream(request.content()), bytes -> {
                 take(bytes);
                 taken.addAndGet(bytes);
             });
         } finally {
-            side.answers().count(-taken.get());
+            shared.answers().count(-taken.get());
         }
     }
 
     private void requireSize(byte[] message) {
-        if (message.length > side.messageBytesMax()) {
+        if (message.length > shared.messageBytesMax()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription("grpc: received message larger than max (" + message.length + " vs. "
-                            + side.messageBytesMax() + ")")
+                            + shared.messageBytesMax() + ")")
                     .asRuntimeException();
         }
     }
 
     private ClientConnection connection(ChannelHandlerContext ctx) {
         if (connection == null) {
-            connection = ClientConnection.open(ctx.channel(), null, side.answers());
+            connection = ClientConnection.open(ctx.channel(), null, shared.answers());
         }
         return connection;
     }
@@ -263,18 +263,18 @@ final class HttpHandler extends ChannelDuplexHandler {
      */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        if (!answering) {
+        if (!serving) {
             var unused = ctx.close(promise);
             return;
         }
-        leaving = true;
+        closing = true;
         var unused = ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         for (FullHttpRequest request = waiting.poll(); request != null; request = waiting.poll()) {
-            side.answers().count(-request.content().readableBytes());
+            shared.answers().count(-request.content().readableBytes());
             request.release();
         }
         if (call != null) {
@@ -286,22 +286,22 @@ final class HttpHandler extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         HttpReply reply = refusal(cause);
-        if (reply == null || answering) {
+        if (reply == null || serving) {
             LOG.debug("HTTP connection closed", cause);
             var unused = ctx.close();
             return;
         }
         // Stop serving: the rest of this request would be parsed as the next request.
-        answering = true;
+        serving = true;
         ctx.channel().config().setAutoRead(false);
-        var unused = HttpAnswer.last(ctx, reply).addListener(sent -> closeBehindRest(ctx));
+        var unused = HttpResponseWriter.sendAndClose(ctx, reply).addListener(sent -> lingerAndClose(ctx));
     }
 
     /**
      * Discards further input until the client closes the connection or a timeout expires. Closing immediately would
      * send a TCP reset, and the client could lose the response.
      */
-    private static void closeBehindRest(ChannelHandlerContext ctx) {
+    private static void lingerAndClose(ChannelHandlerContext ctx) {
         ctx.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext first, Object rest) {
@@ -309,7 +309,7 @@ final class HttpHandler extends ChannelDuplexHandler {
             }
         });
         ctx.channel().config().setAutoRead(true);
-        Future<?> patience = ctx.executor().schedule((Runnable) ctx::close, REST_SECONDS_MAX, TimeUnit.SECONDS);
+        Future<?> patience = ctx.executor().schedule((Runnable) ctx::close, LINGER_SECONDS_MAX, TimeUnit.SECONDS);
         var unused = ctx.channel().closeFuture().addListener(closed -> patience.cancel(false));
     }
 
@@ -317,6 +317,8 @@ final class HttpHandler extends ChannelDuplexHandler {
         if (cause instanceof TooLongHttpContentException tooLong) {
             return HttpReply.error(413, String.valueOf(tooLong.getMessage()));
         }
-        return UnreadAnswers.isRefusal(cause) ? HttpReply.error(503, UnreadAnswers.REFUSAL) : null;
+        return ResponseMemoryLimiter.isRejection(cause)
+                ? HttpReply.error(503, ResponseMemoryLimiter.REJECTION_MESSAGE)
+                : null;
     }
 }

@@ -18,14 +18,14 @@ final class HttpMethods {
      * The encoding for each first path segment, so that an unknown path below it gets an error in the client's
      * encoding.
      */
-    private final Map<String, HttpForm> forms = new HashMap<>();
+    private final Map<String, HttpEncoding> forms = new HashMap<>();
 
     /**
      * A method and its HTTP encoding.
      *
      * @param definition the method, with messages as encoded bytes
      */
-    record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpForm form) {}
+    record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpEncoding form) {}
 
     /**
      * Builds the table of paths.
@@ -36,7 +36,7 @@ final class HttpMethods {
         Map<String, ServerMethodDefinition<InputStream, InputStream>> byName = new HashMap<>();
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-                byName.put(method.getMethodDescriptor().getFullMethodName(), asItComes(method));
+                byName.put(method.getMethodDescriptor().getFullMethodName(), asEncoded(method));
             }
         }
         for (ServiceFamily family : families) {
@@ -45,7 +45,7 @@ final class HttpMethods {
     }
 
     private void add(
-            String path, PostedMethod method, Map<String, ServerMethodDefinition<InputStream, InputStream>> byName) {
+            String path, HttpPostMethod method, Map<String, ServerMethodDefinition<InputStream, InputStream>> byName) {
         ServerMethodDefinition<InputStream, InputStream> served = byName.get(method.name());
         if (served == null) {
             throw new IllegalArgumentException(path + " calls " + method.name() + ", which is not served");
@@ -56,14 +56,14 @@ final class HttpMethods {
         // Prefer a unary method's encoding: most methods are unary, so a client with a wrong path expects a unary
         // error.
         if (served.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            forms.put(firstPart(path), method.form());
+            forms.put(firstSegment(path), method.form());
         } else {
-            forms.putIfAbsent(firstPart(path), method.form());
+            forms.putIfAbsent(firstSegment(path), method.form());
         }
     }
 
     @SuppressWarnings("unchecked") // MalformedRequests makes every method use InputStream
-    private static ServerMethodDefinition<InputStream, InputStream> asItComes(ServerMethodDefinition<?, ?> method) {
+    private static ServerMethodDefinition<InputStream, InputStream> asEncoded(ServerMethodDefinition<?, ?> method) {
         return (ServerMethodDefinition<InputStream, InputStream>) method;
     }
 
@@ -74,11 +74,11 @@ final class HttpMethods {
     /**
      * Returns the encoding for an unknown path, chosen by its first segment, or null if no method shares that segment.
      */
-    @Nullable HttpForm formNear(String path) {
-        return forms.get(firstPart(path));
+    @Nullable HttpEncoding encodingForPrefix(String path) {
+        return forms.get(firstSegment(path));
     }
 
-    private static String firstPart(String path) {
+    private static String firstSegment(String path) {
         int end = path.indexOf('/', 1);
         return end < 0 ? path : path.substring(0, end);
     }

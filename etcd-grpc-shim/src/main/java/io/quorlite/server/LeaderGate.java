@@ -47,7 +47,7 @@ final class LeaderGate {
     }
 
     /** Returns an interceptor that rejects calls with the status {@code noLeader}. */
-    ServerInterceptor refusingWith(Status noLeader) {
+    ServerInterceptor interceptor(Status noLeader) {
         return new ServerInterceptor() {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(

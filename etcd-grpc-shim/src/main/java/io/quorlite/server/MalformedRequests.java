@@ -24,7 +24,7 @@ final class MalformedRequests implements ServerInterceptor {
      * Wraps {@code service} so that requests are parsed inside this interceptor and {@code others}, which therefore see
      * encoded bytes and parse failures.
      */
-    static ServerServiceDefinition answeredBy(BindableService service, ServerInterceptor... others) {
+    static ServerServiceDefinition wrap(BindableService service, ServerInterceptor... others) {
         List<ServerInterceptor> interceptors = new ArrayList<>(List.of(others));
         interceptors.add(new MalformedRequests());
         return ServerInterceptors.intercept(EncodedMessages.of(service.bindService()), interceptors);

@@ -30,7 +30,7 @@ final class MetadataLimit implements ServerInterceptor {
     /** The overhead that HTTP/2 adds to the size of each header field. */
     private static final int FIELD_BYTES = 32;
 
-    private final RefusalLog log = new RefusalLog(LoggerFactory.getLogger(MetadataLimit.class));
+    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(MetadataLimit.class));
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -40,7 +40,7 @@ final class MetadataLimit implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         String reason = "its metadata has " + size + " bytes; the limit is " + BYTES_MAX;
-        log.tell("rejected a call from {}: {}", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), reason);
+        log.log("rejected a call from {}: {}", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), reason);
         call.close(Status.RESOURCE_EXHAUSTED.withDescription("the request is too large: " + reason), new Metadata());
         return new ServerCall.Listener<>() {};
     }

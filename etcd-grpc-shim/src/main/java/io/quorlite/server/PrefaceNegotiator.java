@@ -28,7 +28,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
-    private final HttpSide http;
+    private final HttpServerContext http;
     private final @Nullable ConnectionSecurity security;
 
     /**
@@ -36,7 +36,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
      *
      * @param security the TLS settings, or null for plaintext
      */
-    PrefaceNegotiator(HttpSide http, @Nullable ConnectionSecurity security) {
+    PrefaceNegotiator(HttpServerContext http, @Nullable ConnectionSecurity security) {
         this.http = http;
         this.security = security;
     }
@@ -65,8 +65,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         private ByteBuf first = Unpooled.EMPTY_BUFFER;
         private @Nullable ProtocolNegotiationEvent negotiation;
         private @Nullable SslHandler tls;
-        private boolean refused;
-        private @Nullable Future<?> patience;
+        private boolean rejected;
+        private @Nullable Future<?> timeout;
 
         Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
             this.grpcHandler = grpcHandler;
@@ -78,13 +78,14 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                 tls = security.newHandler();
                 ctx.pipeline().addBefore(ctx.name(), null, tls);
             }
-            patience = ctx.executor().schedule((Runnable) ctx::close, HttpBodies.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+            timeout = ctx.executor()
+                    .schedule((Runnable) ctx::close, HttpBodyAggregator.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (security != null && tls != null && event instanceof SslHandshakeCompletionEvent done) {
-                refused = !security.admit(ctx, tls, done);
+                rejected = !security.admit(ctx, tls, done);
                 return; // later handlers do not need the event
             }
             if (event instanceof ProtocolNegotiationEvent started) {
@@ -96,7 +97,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (refused) {
+            if (rejected) {
                 ReferenceCountUtil.release(message);
                 return;
             }
@@ -130,8 +131,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             ClientConnection connection = ClientConnection.open(ctx.channel(), grpcHandler, http.answers());
             ctx.pipeline()
                     .addAfter(ctx.name(), null, grpc.newHandler(grpcHandler))
-                    .addAfter(ctx.name(), null, new ArrivingMetadata(connection, http.answers()))
-                    .addAfter(ctx.name(), null, new LeavingAnswers(connection));
+                    .addAfter(ctx.name(), null, new MetadataMemoryHandler(connection, http.answers()))
+                    .addAfter(ctx.name(), null, new ResponseProgressHandler(connection));
             if (negotiation == null) {
                 throw new IllegalStateException("received data before gRPC started protocol negotiation");
             }
@@ -145,8 +146,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
 
         @Override
         public void handlerRemoved(ChannelHandlerContext ctx) {
-            if (patience != null) {
-                patience.cancel(false);
+            if (timeout != null) {
+                timeout.cancel(false);
             }
             first.release();
         }

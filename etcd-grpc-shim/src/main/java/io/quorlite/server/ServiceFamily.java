@@ -20,7 +20,7 @@ public interface ServiceFamily {
      * Returns the methods that can also be called with an HTTP POST, by path. Paths must be unique among a server's
      * families.
      */
-    default Map<String, PostedMethod> posts() {
+    default Map<String, HttpPostMethod> posts() {
         return Map.of();
     }
 
@@ -39,7 +39,7 @@ public interface ServiceFamily {
     Status status(Throwable failure);
 
     /** Disconnects stalled clients if memory that the family manages is low. Called once a second. */
-    void look();
+    void checkStalledClients();
 
     /** Closes long-lived streams because the server is stopping. */
     void stop();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class UnaryReplies {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryReplies.class);
 
-    private final Refusals refusals;
+    private final ErrorStatuses refusals;
 
     /**
      * Creates the responder.
@@ -35,7 +35,7 @@ public final class UnaryReplies {
      * @param words maps a failure to the status that clients receive
      */
     public UnaryReplies(Function<Throwable, Status> words) {
-        this.refusals = new Refusals(words);
+        this.refusals = new ErrorStatuses(words);
     }
 
     /**
@@ -54,32 +54,32 @@ public final class UnaryReplies {
         }
         Executor loop = ThreadExecutorMap.currentExecutor();
         if (loop == null || result.isDone()) {
-            var unused = result.whenComplete((value, failure) -> answer(client, value, failure, reply));
+            var unused = result.whenComplete((value, failure) -> respond(client, value, failure, reply));
             return;
         }
         var unused = result.whenComplete((value, failure) -> {
             if (value instanceof EncodedReply) {
-                answer(client, value, failure, reply);
+                respond(client, value, failure, reply);
             } else {
-                loop.execute(() -> answer(client, value, failure, reply));
+                loop.execute(() -> respond(client, value, failure, reply));
             }
         });
     }
 
     /** Fails a streaming call, using the same error mapping as unary calls. */
-    public void refuse(StreamObserver<?> client, Throwable failure) {
+    public void fail(StreamObserver<?> client, Throwable failure) {
         client.onError(logged(failure).asRuntimeException());
     }
 
-    private <T, R> void answer(StreamObserver<R> client, T value, @Nullable Throwable failure, Function<T, R> reply) {
+    private <T, R> void respond(StreamObserver<R> client, T value, @Nullable Throwable failure, Function<T, R> reply) {
         if (failure == null) {
-            answer(client, value, reply);
+            respond(client, value, reply);
         } else {
             client.onError(logged(failure).asRuntimeException());
         }
     }
 
-    private <T, R> void answer(StreamObserver<R> client, T value, Function<T, R> reply) {
+    private <T, R> void respond(StreamObserver<R> client, T value, Function<T, R> reply) {
         R message;
         try {
             message = reply.apply(value);
@@ -105,18 +105,18 @@ public final class UnaryReplies {
 
     private Status logged(Throwable failure) {
         Status status = refusals.of(failure);
-        if (status.getCode() == Status.Code.UNKNOWN && !isForeseen(failure)) {
+        if (status.getCode() == Status.Code.UNKNOWN && !isExpected(failure)) {
             LOG.warn("a call failed with an unexpected error, which the client receives as UNKNOWN", failure);
         }
         return status;
     }
 
     /** Returns whether the failure is an expected error, which is not logged even if its code is UNKNOWN. */
-    private static boolean isForeseen(Throwable failure) {
+    private static boolean isExpected(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof DatastoreException
                 || failure instanceof AuthException
                 || failure instanceof StatusRuntimeException
-                || (failure instanceof CompletionException && cause != null && isForeseen(cause));
+                || (failure instanceof CompletionException && cause != null && isExpected(cause));
     }
 }

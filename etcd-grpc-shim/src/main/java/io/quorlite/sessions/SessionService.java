@@ -7,7 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.quorlite.jdbc.remote.HostedClient;
 import io.quorlite.jdbc.remote.SessionHost;
-import io.quorlite.remote.Frame;
+import io.quorlite.remote.SessionFrame;
 import io.quorlite.server.ClientConnection;
 import java.io.ByteArrayOutputStream;
 import java.util.Set;
@@ -22,13 +22,13 @@ public final class SessionService implements BindableService {
     private static final int WAITING_MAX = 8;
 
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "the SQL session message exceeds the limit of " + Frame.MESSAGE_BYTES_MAX + " bytes");
-    private static final Status NO_ROOM = Status.UNAVAILABLE.withDescription(
+            "the SQL session message exceeds the limit of " + SessionFrame.MESSAGE_BYTES_MAX + " bytes");
+    private static final Status OUT_OF_MEMORY = Status.UNAVAILABLE.withDescription(
             "the memory limit for requests from SQL clients is reached; reconnect later");
 
     private final SessionHost host;
     private final Supplier<Runnable> access;
-    private final Function<Throwable, Status> words;
+    private final Function<Throwable, Status> statusMapper;
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
     /**
@@ -36,22 +36,22 @@ public final class SessionService implements BindableService {
      *
      * @param access called when a stream opens; returns a check that throws once the stream's client is no longer
      *     authorized
-     * @param words maps a failure to the status that clients receive
+     * @param statusMapper maps a failure to the status that clients receive
      */
-    public SessionService(SessionHost host, Supplier<Runnable> access, Function<Throwable, Status> words) {
+    public SessionService(SessionHost host, Supplier<Runnable> access, Function<Throwable, Status> statusMapper) {
         this.host = host;
         this.access = access;
-        this.words = words;
+        this.statusMapper = statusMapper;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
-        return ServerServiceDefinition.builder(Frame.SERVICE)
-                .addMethod(Frame.CONVERSE, (call, headers) -> begin(call))
+        return ServerServiceDefinition.builder(SessionFrame.SERVICE)
+                .addMethod(SessionFrame.CONVERSE, (call, headers) -> begin(call))
                 .build();
     }
 
-    private Stream begin(ServerCall<Frame, Frame> call) {
+    private Stream begin(ServerCall<SessionFrame, SessionFrame> call) {
         Stream stream = new Stream(call, access.get());
         streams.add(stream);
         call.sendHeaders(new Metadata()); // the client waits for the headers to know that it was admitted
@@ -60,8 +60,8 @@ public final class SessionService implements BindableService {
     }
 
     /** Runs the session host's housekeeping. Must be called periodically. */
-    public void look() {
-        host.look();
+    public void runHousekeeping() {
+        host.closeIdleSessions();
     }
 
     /** Closes all streams and their sessions. Blocks for at most one second. */
@@ -71,8 +71,8 @@ public final class SessionService implements BindableService {
     }
 
     /** One client's stream. Confined to its connection's event loop. */
-    private final class Stream extends ServerCall.Listener<Frame> {
-        private final ServerCall<Frame, Frame> call;
+    private final class Stream extends ServerCall.Listener<SessionFrame> {
+        private final ServerCall<SessionFrame, SessionFrame> call;
         private final Runnable allowed;
         private final Executor loop;
         private final HostedClient client = host.connect();
@@ -80,54 +80,54 @@ public final class SessionService implements BindableService {
         private int waiting;
         private boolean ended;
 
-        Stream(ServerCall<Frame, Frame> call, Runnable allowed) {
+        Stream(ServerCall<SessionFrame, SessionFrame> call, Runnable allowed) {
             this.call = call;
             this.allowed = allowed;
             this.loop = ClientConnection.loopOf(call);
         }
 
         @Override
-        public void onMessage(Frame frame) {
+        public void onMessage(SessionFrame frame) {
             try {
                 allowed.run();
             } catch (RuntimeException denied) {
-                end(words.apply(denied));
+                end(statusMapper.apply(denied));
                 return;
             }
             if (frame.more()) {
-                keep(frame.message());
+                buffer(frame.message());
                 return;
             }
             if (++waiting < WAITING_MAX) {
                 call.request(1);
             }
-            var unused = client.answer(whole(frame.message()))
-                    .thenAcceptAsync(reply -> send(new Frame(frame.number(), false, reply)), loop);
+            var unused = client.handle(reassemble(frame.message()))
+                    .thenAcceptAsync(reply -> send(new SessionFrame(frame.number(), false, reply)), loop);
         }
 
-        private void keep(byte[] part) {
-            if (parts.size() + part.length > Frame.MESSAGE_BYTES_MAX) {
+        private void buffer(byte[] part) {
+            if (parts.size() + part.length > SessionFrame.MESSAGE_BYTES_MAX) {
                 end(TOO_LONG);
-            } else if (!client.holds(part.length)) {
-                end(NO_ROOM);
+            } else if (!client.tryReserve(part.length)) {
+                end(OUT_OF_MEMORY);
             } else {
                 parts.writeBytes(part);
                 call.request(1);
             }
         }
 
-        private byte[] whole(byte[] last) {
+        private byte[] reassemble(byte[] last) {
             if (parts.size() == 0) {
                 return last;
             }
-            client.letGo(parts.size()); // the host accounts for the message from here on
+            client.release(parts.size()); // the host accounts for the message from here on
             parts.writeBytes(last);
             byte[] message = parts.toByteArray();
             parts = new ByteArrayOutputStream(0); // reset() would retain a large, unaccounted buffer
             return message;
         }
 
-        private void send(Frame reply) {
+        private void send(SessionFrame reply) {
             if (ended) {
                 return;
             }
@@ -143,14 +143,14 @@ public final class SessionService implements BindableService {
 
         private void end(Status status) {
             if (!ended) {
-                leave();
+                release();
                 call.close(status, new Metadata());
             }
         }
 
-        private void leave() {
+        private void release() {
             if (!ended) {
-                client.letGo(parts.size());
+                client.release(parts.size());
             }
             ended = true;
             streams.remove(this);
@@ -164,12 +164,12 @@ public final class SessionService implements BindableService {
 
         @Override
         public void onCancel() {
-            leave();
+            release();
         }
 
         @Override
         public void onComplete() {
-            leave();
+            release();
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 
 /** A one-shot watch that waits for the next change of some keys. Thread-safe. */
 final class NextChange implements WatchSink {
-    private final CompletableFuture<List<KeyEvent>> heard = new CompletableFuture<>();
+    private final CompletableFuture<List<KeyEvent>> result = new CompletableFuture<>();
     private final WatchStream stream;
 
     private NextChange(StoreClient store) {
@@ -32,27 +32,27 @@ final class NextChange implements WatchSink {
      * been compacted. Completes on {@code executor}, so that the watch hub's thread is not blocked.
      */
     CompletableFuture<List<KeyEvent>> events(Executor executor) {
-        return heard.whenCompleteAsync((events, failure) -> stream.close(), executor);
+        return result.whenCompleteAsync((events, failure) -> stream.close(), executor);
     }
 
     /** Cancels the watch. */
-    void end() {
+    void cancel() {
         stream.close();
     }
 
     @Override
     public boolean isReady() {
-        return !heard.isDone();
+        return !result.isDone();
     }
 
     @Override
     public void deliver(WatchMessage message) {
         if (message instanceof WatchMessage.Events events) {
-            heard.complete(events.events().stream().map(WatchEvent::event).toList());
+            result.complete(events.events().stream().map(WatchEvent::event).toList());
         } else if (message instanceof WatchMessage.Compacted) {
-            heard.complete(List.of());
+            result.complete(List.of());
         } else if (message instanceof WatchMessage.Rejected rejected) {
-            heard.completeExceptionally(new DatastoreException(
+            result.completeExceptionally(new DatastoreException(
                     DatastoreException.Kind.OVERLOADED,
                     "this member rejected the watch needed to wait for a lock or election: " + rejected.reason()));
         }
@@ -60,6 +60,6 @@ final class NextChange implements WatchSink {
 
     @Override
     public void fail(Throwable cause) {
-        heard.completeExceptionally(cause);
+        result.completeExceptionally(cause);
     }
 }

@@ -243,7 +243,7 @@ class EtcdMetricsTest {
     @Test
     void countsWatchesAndSlowWatches() throws Exception {
         double events = scrape().value("etcd_debugging_mvcc_events_total");
-        try (WatchStream slow = store.watch(new Deaf())) {
+        try (WatchStream slow = store.watch(new NeverReadySink())) {
             slow.create(new io.quorlite.watch.WatchRequest(KeyRange.all(), 0, 0, false, false, false, false));
             await("the watch stands", () -> scrape().value("etcd_debugging_mvcc_watcher_total") == 1);
             assertThat(scrape().value("etcd_debugging_mvcc_slow_watcher_total")).isZero();
@@ -270,7 +270,7 @@ class EtcdMetricsTest {
     }
 
     /** A sink that is never ready for events. */
-    private static final class Deaf implements WatchSink {
+    private static final class NeverReadySink implements WatchSink {
         @Override
         public boolean isReady() {
             return false;

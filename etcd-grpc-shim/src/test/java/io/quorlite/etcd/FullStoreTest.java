@@ -32,7 +32,7 @@ class FullStoreTest {
 
     @Test
     void recoversFromExceededQuotaWithEtcdctl() throws Exception {
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         DatastoreConfig small =
                 DatastoreConfig.builder(folder).quotaBytes(2_000_000).build();
         try (Datastore store = Datastore.open(small);

@@ -57,7 +57,7 @@ class JwtTokensTest {
 
     @Test
     void tokenExpiresAfterTtlEvenIfCached() throws Exception {
-        String token = tokens.begin("alice", 7).get(30, TimeUnit.SECONDS);
+        String token = tokens.issue("alice", 7).get(30, TimeUnit.SECONDS);
 
         assertThat(find(token)).contains(new Caller.User("alice", 7));
         now = now.plusSeconds(299);

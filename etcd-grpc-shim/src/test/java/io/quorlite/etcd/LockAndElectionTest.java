@@ -80,9 +80,9 @@ class LockAndElectionTest {
     void waitersAcquireLockInFifoOrder() throws Exception {
         ByteSequence first = locks.lock(bytes("order"), lease()).get().getKey();
         CompletableFuture<LockResponse> second = locks.lock(bytes("order"), lease());
-        awaitPlaces("order", 2);
+        awaitQueueLength("order", 2);
         CompletableFuture<LockResponse> third = locks.lock(bytes("order"), lease());
-        awaitPlaces("order", 3);
+        awaitQueueLength("order", 3);
 
         locks.unlock(first).get();
         ByteSequence next = second.get().getKey();
@@ -90,7 +90,7 @@ class LockAndElectionTest {
         locks.unlock(next).get();
 
         assertThat(third.get().getKey().toString(UTF_8)).startsWith("order/");
-        assertThat(places("order")).isEqualTo(1);
+        assertThat(queueLength("order")).isEqualTo(1);
     }
 
     @Test
@@ -108,7 +108,7 @@ class LockAndElectionTest {
         locks.lock(bytes("lost"), lease()).get();
         long lease = lease();
         CompletableFuture<LockResponse> waiting = locks.lock(bytes("lost"), lease);
-        awaitPlaces("lost", 2);
+        awaitQueueLength("lost", 2);
 
         client.getLeaseClient().revoke(lease).get();
 
@@ -120,15 +120,15 @@ class LockAndElectionTest {
         ByteSequence held = locks.lock(bytes("given-up"), lease()).get().getKey();
         ManagedChannel channel = channel(server.port());
         Context.CancellableContext caller = Context.current().withCancellation();
-        caller.run(() -> LockGrpc.newStub(channel).lock(request("given-up", 0), new Answer()));
-        awaitPlaces("given-up", 2);
+        caller.run(() -> LockGrpc.newStub(channel).lock(request("given-up", 0), new ErrorObserver()));
+        awaitQueueLength("given-up", 2);
 
         caller.cancel(null);
 
-        awaitPlaces("given-up", 1);
+        awaitQueueLength("given-up", 1);
         channel.shutdownNow();
         locks.unlock(held).get();
-        assertThat(places("given-up")).isZero();
+        assertThat(queueLength("given-up")).isZero();
     }
 
     @Test
@@ -138,25 +138,25 @@ class LockAndElectionTest {
                 .listen("127.0.0.1", 0)
                 .clients(new ClientLimits(100, 20, 1 << 20, 1 << 20))
                 .build();
-        List<Answer> answers = new ArrayList<>();
+        List<ErrorObserver> answers = new ArrayList<>();
         ManagedChannel channel;
         int threads = Thread.activeCount();
         try (EtcdServer other = EtcdServer.start(store, few)) {
             channel = channel(other.port());
             for (int i = 0; i < 21; i++) {
-                answers.add(new Answer());
+                answers.add(new ErrorObserver());
                 LockGrpc.newStub(channel).lock(request("stopped", lease()), answers.get(i));
             }
-            awaitPlaces("stopped", 21);
+            awaitQueueLength("stopped", 21);
 
             assertThat(answers.get(20).end.get()).hasMessageContaining("RESOURCE_EXHAUSTED");
             assertThat(Thread.activeCount() - threads).isLessThan(20);
         }
-        for (Answer answer : answers.subList(0, 20)) {
+        for (ErrorObserver answer : answers.subList(0, 20)) {
             assertThat(answer.end.get()).hasMessage("UNAVAILABLE: etcdserver: server stopped");
         }
         channel.shutdownNow();
-        assertThat(places("stopped")).as("those who were told have left").isEqualTo(1);
+        assertThat(queueLength("stopped")).as("those who were told have left").isEqualTo(1);
     }
 
     @Test
@@ -221,7 +221,7 @@ class LockAndElectionTest {
     }
 
     /** Captures the error with which a lock call ends. Acquiring the lock fails the test. */
-    private static final class Answer implements StreamObserver<io.quorlite.etcd.proto.lock.LockResponse> {
+    private static final class ErrorObserver implements StreamObserver<io.quorlite.etcd.proto.lock.LockResponse> {
         final CompletableFuture<Throwable> end = new CompletableFuture<>();
 
         @Override
@@ -253,17 +253,17 @@ class LockAndElectionTest {
         return client.getLeaseClient().grant(600).get().getID();
     }
 
-    private static long places(String name) {
+    private static long queueLength(String name) {
         Op.Range range = Op.Range.count(KeyRange.prefix(Bytes.utf8(name + "/")));
         return store.range(range, ReadLevel.LINEARIZABLE).join().count();
     }
 
-    private static void awaitPlaces(String name, int count) throws InterruptedException {
+    private static void awaitQueueLength(String name, int count) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (places(name) != count && System.nanoTime() < deadlineNanos) {
+        while (queueLength(name) != count && System.nanoTime() < deadlineNanos) {
             TimeUnit.MILLISECONDS.sleep(2);
         }
-        assertThat(places(name)).isEqualTo(count);
+        assertThat(queueLength(name)).isEqualTo(count);
     }
 
     private static String value(LeaderResponse response) {

@@ -26,13 +26,15 @@ class PasswordsTest {
         String counts = "p".repeat(72);
         String hash = passwords.hash(counts).get(30, TimeUnit.SECONDS);
 
-        assertThat(Passwords.shown(counts + "and more".repeat(1_000))).hasSize(72);
+        assertThat(Passwords.truncated(counts + "and more".repeat(1_000))).hasSize(72);
         assertThat(isRight(counts + "and more", hash)).isTrue();
         assertThat(isRight(counts.substring(1), hash)).isFalse();
     }
 
     private boolean isRight(String password, String hash) throws Exception {
-        return passwords.isRight(Passwords.shown(password), hash, Context.ROOT).get(30, TimeUnit.SECONDS);
+        return passwords
+                .matches(Passwords.truncated(password), hash, Context.ROOT)
+                .get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -40,7 +42,9 @@ class PasswordsTest {
         Context.CancellableContext call = Context.ROOT.withCancellation();
         call.cancel(null);
 
-        assertThatThrownBy(() -> passwords.isNobodys(Passwords.shown("p"), call).get(30, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> passwords
+                        .checkAgainstDummy(Passwords.truncated("p"), call)
+                        .get(30, TimeUnit.SECONDS))
                 .hasMessageContaining("CANCELLED");
     }
 
@@ -49,15 +53,15 @@ class PasswordsTest {
     void queuesPasswordChecksUpToLimitThenRejectsAsUnavailable() {
         passwords.stop();
         passwords = new Passwords(SLOW);
-        byte[] password = Passwords.shown("p");
-        for (int i = 0; i < Passwords.WAITING_MAX; i++) {
-            assertThat(passwords.isNobodys(password, Context.ROOT)).isNotCompletedExceptionally();
+        byte[] password = Passwords.truncated("p");
+        for (int i = 0; i < Passwords.QUEUE_SIZE_MAX; i++) {
+            assertThat(passwords.checkAgainstDummy(password, Context.ROOT)).isNotCompletedExceptionally();
         }
 
-        CompletableFuture<Boolean> last = passwords.isNobodys(password, Context.ROOT);
+        CompletableFuture<Boolean> last = passwords.checkAgainstDummy(password, Context.ROOT);
         for (int i = 0; i < 1_000 && !last.isCompletedExceptionally(); i++) {
             // running checks do not count against the queue
-            last = passwords.isNobodys(password, Context.ROOT);
+            last = passwords.checkAgainstDummy(password, Context.ROOT);
         }
 
         CompletableFuture<Boolean> refused = last;

@@ -27,7 +27,7 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseMemoryLimiter;
 import io.quorlite.watch.WatchRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class ProtoMapperTest {
     private static final KeyValue KV = new KeyValue(Bytes.utf8("k"), Bytes.utf8("v"), 2, 3, 4, 5);
 
     private final ProtoMapper mapper =
-            new ProtoMapper(new NodeIdentity(11, -12, () -> 13), new UnreadAnswers(Long.MAX_VALUE));
+            new ProtoMapper(new NodeIdentity(11, -12, () -> 13), new ResponseMemoryLimiter(Long.MAX_VALUE));
 
     /** A key or value is taken from its message without copying only if it has its own backing array. */
     @Test

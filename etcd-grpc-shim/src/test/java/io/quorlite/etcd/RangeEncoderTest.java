@@ -11,8 +11,8 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.server.EncodedReply;
 import io.quorlite.server.EncodedReplyMarshaller;
-import io.quorlite.server.ReplyChunks;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseChunkPool;
+import io.quorlite.server.ResponseMemoryLimiter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RangeEncoderTest {
-    private final ReplyChunks chunks = new ReplyChunks(new UnreadAnswers(Long.MAX_VALUE));
+    private final ResponseChunkPool chunks = new ResponseChunkPool(new ResponseMemoryLimiter(Long.MAX_VALUE));
 
     @Test
     void encodesEmptyResultAsProtobufDoes() throws IOException {

@@ -39,9 +39,9 @@ class ServedDatabasesTest {
     private static final int CLIENTS = 6;
     private static final int ENOUGH = 100;
 
-    private final Set<String> kept = ConcurrentHashMap.newKeySet();
-    private final Set<String> notKept = ConcurrentHashMap.newKeySet();
-    private volatile boolean over;
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+    private final Set<String> rolledBack = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopped;
 
     /**
      * If the leader is partitioned instead of killed, clients move to other members, and messages in flight to it
@@ -70,7 +70,7 @@ class ServedDatabasesTest {
                 int client = i;
                 clients.add(threads.submit(() -> work(hosts, client)));
             }
-            awaitKept(ENOUGH);
+            awaitCommitted(ENOUGH);
             TestMember leader = cluster.leader();
             if (killed) {
                 leader.kill();
@@ -78,9 +78,9 @@ class ServedDatabasesTest {
             } else {
                 cluster.cutOff(leader);
             }
-            awaitKept(2 * ENOUGH);
+            awaitCommitted(2 * ENOUGH);
             cluster.heal();
-            over = true;
+            stopped = true;
             for (Future<?> client : clients) {
                 client.get(60, TimeUnit.SECONDS);
             }
@@ -98,11 +98,11 @@ class ServedDatabasesTest {
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 
-    private void awaitKept(int count) throws InterruptedException {
-        for (int i = 0; i < 3_000 && kept.size() < count; i++) {
+    private void awaitCommitted(int count) throws InterruptedException {
+        for (int i = 0; i < 3_000 && committed.size() < count; i++) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
-        assertThat(kept).hasSizeGreaterThanOrEqualTo(count);
+        assertThat(committed).hasSizeGreaterThanOrEqualTo(count);
     }
 
     /** Connects with the host list rotated by {@code first}, so that clients start at different members. */
@@ -116,15 +116,15 @@ class ServedDatabasesTest {
 
     private Void work(List<String> hosts, int client) throws SQLException {
         Connection connection = connect(hosts, client);
-        for (int i = 0; !over; i++) {
+        for (int i = 0; !stopped; i++) {
             String id = client + "." + i;
             try {
                 increment(connection, id);
-                kept.add(id);
+                committed.add(id);
             } catch (SQLException e) {
                 assertThat(e.getSQLState()).as(e.getMessage()).isIn("40001", "08001", "08007");
                 if (!e.getSQLState().equals("08007")) {
-                    notKept.add(id);
+                    rolledBack.add(id);
                 }
                 connection = usable(connection, hosts, client);
             }
@@ -172,8 +172,8 @@ class ServedDatabasesTest {
                     done.add(rows.getString(1));
                 }
             }
-            assertThat(done).containsAll(kept);
-            assertThat(notKept.stream().filter(done::contains).collect(Collectors.toSet()))
+            assertThat(done).containsAll(committed);
+            assertThat(rolledBack.stream().filter(done::contains).collect(Collectors.toSet()))
                     .isEmpty();
             try (ResultSet row = statement.executeQuery("SELECT n FROM total")) {
                 row.next();

@@ -8,7 +8,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveResponse;
-import io.quorlite.server.UnreadAnswers;
+import io.quorlite.server.ResponseMemoryLimiter;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -88,8 +88,8 @@ class UnreadKeepAlivesTest {
             store.grantLease(LEASE, 600).get(30, TimeUnit.SECONDS);
             LeaseService service = new LeaseService(
                     store,
-                    new AccessGate(store),
-                    new ProtoMapper(new NodeIdentity(1, 2, () -> 3), new UnreadAnswers(Long.MAX_VALUE)));
+                    new AuthInterceptor(store),
+                    new ProtoMapper(new NodeIdentity(1, 2, () -> 3), new ResponseMemoryLimiter(Long.MAX_VALUE)));
             Client client = new Client();
             StreamObserver<LeaseKeepAliveRequest> requests = service.leaseKeepAlive(client);
             assertThat(client.asked).hasValue(1);

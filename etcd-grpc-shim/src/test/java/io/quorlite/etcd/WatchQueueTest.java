@@ -44,18 +44,18 @@ class WatchQueueTest {
     void staysFullUntilClientAcceptsQueuedMessages() {
         queue.offer(List.of(frame(60)));
         runLoop();
-        assertThat(queue.hasRoom()).isTrue();
+        assertThat(queue.hasCapacity()).isTrue();
 
         queue.offer(List.of(frame(60)));
         runLoop();
-        assertThat(queue.hasRoom()).isFalse();
+        assertThat(queue.hasCapacity()).isFalse();
         assertThat(roomSignals).isZero();
 
         clientReady = true;
         queue.resume();
         runLoop();
         assertThat(sent).hasSize(2);
-        assertThat(queue.hasRoom()).isTrue();
+        assertThat(queue.hasCapacity()).isTrue();
         assertThat(roomSignals).isOne();
     }
 
@@ -79,7 +79,7 @@ class WatchQueueTest {
         runLoop();
 
         assertThat(sent).isEmpty();
-        assertThat(queue.hasRoom()).isFalse();
+        assertThat(queue.hasCapacity()).isFalse();
     }
 
     /**

@@ -27,7 +27,7 @@ class JsonFormTest {
     private static final JsonForm KEEP_ALIVE = new JsonForm(LeaseGrpc.getLeaseKeepAliveMethod());
 
     private static List<byte[]> requests(JsonForm form, String json) {
-        return form.requests(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)), memory -> {});
+        return form.parseRequests(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)), memory -> {});
     }
 
     private static RangeRequest range(String json) throws InvalidProtocolBufferException {
@@ -98,7 +98,7 @@ class JsonFormTest {
         IllegalStateException full = new IllegalStateException("full");
         AtomicLong asked = new AtomicLong();
 
-        assertThatThrownBy(() -> RANGE.requests(new ByteArrayInputStream(body), bytes -> {
+        assertThatThrownBy(() -> RANGE.parseRequests(new ByteArrayInputStream(body), bytes -> {
                     asked.set(bytes);
                     throw full;
                 }))
@@ -111,7 +111,8 @@ class JsonFormTest {
     void rejectsExcessiveNesting() {
         String deep = "{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + "}";
 
-        assertThatThrownBy(() -> requests(RANGE, deep)).hasMessageContaining("the request body is not a valid JSON RangeRequest: ");
+        assertThatThrownBy(() -> requests(RANGE, deep))
+                .hasMessageContaining("the request body is not a valid JSON RangeRequest: ");
     }
 
     /** Older gRPC gateways put the text in {@code error}; newer ones have only {@code message}. */
@@ -119,7 +120,7 @@ class JsonFormTest {
     void errorBodyMatchesOldAndNewGrpcGateways() {
         Status status = Status.NOT_FOUND.withDescription("etcdserver: \"requested\" lease not found");
 
-        assertThat(RANGE.refusal(status))
+        assertThat(RANGE.errorReply(status))
                 .isEqualTo(new HttpReply(
                         404,
                         "application/json",
@@ -127,7 +128,7 @@ class JsonFormTest {
                                 + "\"message\":\"etcdserver: \\\"requested\\\" lease not found\"}",
                         false,
                         ""));
-        assertThat(KEEP_ALIVE.refusal(Status.UNAVAILABLE).body())
+        assertThat(KEEP_ALIVE.errorReply(Status.UNAVAILABLE).body())
                 .isEqualTo("{\"error\":{\"grpc_code\":14,\"http_code\":503,\"message\":\"\","
                         + "\"http_status\":\"Service Unavailable\",\"code\":14}}\n");
     }

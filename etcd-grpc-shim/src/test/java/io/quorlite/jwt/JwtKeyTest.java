@@ -95,10 +95,10 @@ class JwtKeyTest {
 
         String token = own.sign(claims("änne"));
 
-        assertThat(both.read(token)).contains(claims("änne"));
-        assertThat(own.read(token)).contains(claims("änne"));
-        assertThat(open.read(token)).contains(claims("änne"));
-        assertThat(open.signs()).isFalse();
+        assertThat(both.verify(token)).contains(claims("änne"));
+        assertThat(own.verify(token)).contains(claims("änne"));
+        assertThat(open.verify(token)).contains(claims("änne"));
+        assertThat(open.canSign()).isFalse();
         assertThatThrownBy(() -> open.sign(claims("a"))).isInstanceOf(IllegalStateException.class);
     }
 
@@ -106,8 +106,8 @@ class JwtKeyTest {
     @ValueSource(strings = {"HS256", "HS384", "HS512"})
     void hmacVerifiesOnlyWithSameSecret(String method) {
         JwtKey key = JwtKey.of(method, text("any bytes\n"), null);
-        assertThat(key.read(key.sign(claims("a")))).contains(claims("a"));
-        assertThat(JwtKey.of(method, text("any bytes"), null).read(key.sign(claims("a"))))
+        assertThat(key.verify(key.sign(claims("a")))).contains(claims("a"));
+        assertThat(JwtKey.of(method, text("any bytes"), null).verify(key.sign(claims("a"))))
                 .isEmpty();
     }
 
@@ -120,7 +120,7 @@ class JwtKeyTest {
                 + ".eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ"
                 + ".dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
         assertThat(JwtKey.of("HS256", secret, null)
-                        .read(token)
+                        .verify(token)
                         .orElseThrow()
                         .get("iss")
                         .getAsString())
@@ -134,20 +134,20 @@ class JwtKeyTest {
         String[] other = key.sign(claims("root")).split("\\.");
         byte[] open = pem("PUBLIC KEY", RSA.getPublic());
 
-        assertThat(key.read(parts[0] + "." + other[1] + "." + parts[2])).isEmpty();
-        assertThat(key.read(parts[0] + "." + parts[1] + ".")).isEmpty();
-        assertThat(key.read(parts[0] + "." + parts[1])).isEmpty();
-        assertThat(key.read(String.join(".", parts) + ".a")).isEmpty();
-        assertThat(key.read("")).isEmpty();
-        assertThat(key.read("ä.ö.ü")).isEmpty();
-        assertThat(key.read(JwtKey.of("PS256", pem("PRIVATE KEY", RSA.getPrivate()), null)
+        assertThat(key.verify(parts[0] + "." + other[1] + "." + parts[2])).isEmpty();
+        assertThat(key.verify(parts[0] + "." + parts[1] + ".")).isEmpty();
+        assertThat(key.verify(parts[0] + "." + parts[1])).isEmpty();
+        assertThat(key.verify(String.join(".", parts) + ".a")).isEmpty();
+        assertThat(key.verify("")).isEmpty();
+        assertThat(key.verify("ä.ö.ü")).isEmpty();
+        assertThat(key.verify(JwtKey.of("PS256", pem("PRIVATE KEY", RSA.getPrivate()), null)
                         .sign(claims("a"))))
                 .isEmpty();
-        assertThat(key.read(JwtKey.of("HS256", open, null).sign(claims("a"))))
+        assertThat(key.verify(JwtKey.of("HS256", open, null).sign(claims("a"))))
                 .as("the public key taken for a secret")
                 .isEmpty();
         String none = Base64.getUrlEncoder().withoutPadding().encodeToString(text("{\"alg\":\"none\"}"));
-        assertThat(key.read(none + "." + parts[1] + ".")).isEmpty();
+        assertThat(key.verify(none + "." + parts[1] + ".")).isEmpty();
     }
 
     @ParameterizedTest

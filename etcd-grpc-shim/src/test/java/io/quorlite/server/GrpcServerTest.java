@@ -89,7 +89,7 @@ class GrpcServerTest {
         }
 
         @Override
-        public void look() {
+        public void checkStalledClients() {
             looks.countDown();
         }
 
@@ -116,7 +116,8 @@ class GrpcServerTest {
                 Set.of());
         ReplicationStatus status = new ReplicationStatus(1, ReplicationStatus.Role.FOLLOWER, 1, 2, 1, 1);
         ReplicationView replication = new ReplicationView(() -> status, () -> status);
-        return GrpcServer.start(config, replication, new UnreadAnswers(1 << 20), new CallCounts(), List.of(families));
+        return GrpcServer.start(
+                config, replication, new ResponseMemoryLimiter(1 << 20), new CallCounts(), List.of(families));
     }
 
     @BeforeEach

@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Test;
 class HttpCallTest {
     private static final int MESSAGE_BYTES = 100;
 
-    private final UnreadAnswers answers = new UnreadAnswers(1 << 20);
+    private final ResponseMemoryLimiter answers = new ResponseMemoryLimiter(1 << 20);
     private final UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(false);
     private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
     private final List<String> heard = new ArrayList<>();
 
     /** A form that writes each message twice. If {@code full} is set, it runs out of memory after the first write. */
-    private record Twice(boolean full) implements HttpForm {
+    private record Twice(boolean full) implements HttpEncoding {
         @Override
-        public List<byte[]> requests(InputStream body, LongConsumer memory) {
+        public List<byte[]> parseRequests(InputStream body, LongConsumer memory) {
             return List.of();
         }
 
@@ -47,7 +47,7 @@ class HttpCallTest {
         }
 
         @Override
-        public void answer(InputStream message, OutputStream body) throws IOException {
+        public void writeResponse(InputStream message, OutputStream body) throws IOException {
             byte[] once = message.readAllBytes();
             body.write(once);
             if (full) {
@@ -57,12 +57,12 @@ class HttpCallTest {
         }
 
         @Override
-        public HttpReply refusal(Status status) {
+        public HttpReply errorReply(Status status) {
             return HttpReply.error(429, status.getCode().name());
         }
     }
 
-    private HttpCall start(HttpForm form) {
+    private HttpCall start(HttpEncoding form) {
         channel.config().setAllocator(buffers);
         MethodDescriptor.Marshaller<InputStream> bytes = new MethodDescriptor.Marshaller<>() {
             @Override
@@ -82,10 +82,10 @@ class HttpCallTest {
                         .build(),
                 form,
                 List.of(),
-                new HttpAnswer(
+                new HttpResponseWriter(
                         channel.pipeline().firstContext(),
                         new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/"),
-                        new WebPages(Set.of())),
+                        new CorsPolicy(Set.of())),
                 channel,
                 Attributes.EMPTY,
                 ClientConnection.open(channel, null, answers),

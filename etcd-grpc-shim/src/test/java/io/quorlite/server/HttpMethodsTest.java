@@ -30,11 +30,11 @@ class HttpMethodsTest {
         }
 
         @Override
-        public Map<String, PostedMethod> posts() {
-            Map<String, PostedMethod> posts = new LinkedHashMap<>();
+        public Map<String, HttpPostMethod> posts() {
+            Map<String, HttpPostMethod> posts = new LinkedHashMap<>();
             for (MethodDescriptor<?, ?> method : methods) {
                 String name = method.getFullMethodName();
-                posts.put("/v3/" + method.getBareMethodName(), new PostedMethod(name, new JsonForm(method)));
+                posts.put("/v3/" + method.getBareMethodName(), new HttpPostMethod(name, new JsonForm(method)));
             }
             return posts;
         }
@@ -45,7 +45,7 @@ class HttpMethodsTest {
         }
 
         @Override
-        public void look() {}
+        public void checkStalledClients() {}
 
         @Override
         public void stop() {}
@@ -61,11 +61,12 @@ class HttpMethodsTest {
                     List.of(family),
                     family.services().stream().map(BindableService::bindService).toList());
 
-            HttpForm form = Objects.requireNonNull(methods.formNear("/v3/nothing"));
+            HttpEncoding form = Objects.requireNonNull(methods.encodingForPrefix("/v3/nothing"));
 
-            assertThat(form.refusal(Status.NOT_FOUND)).isEqualTo(new JsonForm(ONE_ANSWER).refusal(Status.NOT_FOUND));
+            assertThat(form.errorReply(Status.NOT_FOUND))
+                    .isEqualTo(new JsonForm(ONE_ANSWER).errorReply(Status.NOT_FOUND));
         }
-        assertThat(new HttpMethods(List.of(), List.of()).formNear("/v3/nothing"))
+        assertThat(new HttpMethods(List.of(), List.of()).encodingForPrefix("/v3/nothing"))
                 .isNull();
     }
 }

@@ -28,17 +28,16 @@ public final class ServedService implements AutoCloseable {
         gate = new LeaderGate(hasLeader);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .protocolNegotiator(new PrefaceNegotiator(
-                        new HttpSide(
+                        new HttpServerContext(
                                 new HttpPaths(probes),
                                 new HttpMethods(List.of(), List.of()),
-                                new WebPages(Set.of()),
-                                new UnreadAnswers(Long.MAX_VALUE),
+                                new CorsPolicy(Set.of()),
+                                new ResponseMemoryLimiter(Long.MAX_VALUE),
                                 new CallCounts(),
                                 1 << 20),
                         null))
                 .directExecutor()
-                .addService(ServerInterceptors.intercept(
-                        MalformedRequests.answeredBy(service), gate.refusingWith(noLeader)))
+                .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
                 .build()
                 .start();
     }

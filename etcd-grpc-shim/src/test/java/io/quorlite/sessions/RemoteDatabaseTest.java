@@ -4,9 +4,9 @@ import io.grpc.Status;
 import io.quorlite.jdbc.remote.HostLimits;
 import io.quorlite.jdbc.remote.SessionHost;
 import io.quorlite.jdbc.session.DatabaseUrl;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.SessionContract;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import io.quorlite.remote.RemoteProvider;
 import io.quorlite.server.ServedService;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class RemoteDatabaseTest extends SessionContract {
     @Override
     protected SessionSource database() throws Exception {
         SessionHost host = new SessionHost(
-                (name, create) -> new SqliteDatabase(temp.resolve(name)),
+                (name, create) -> new PlainSessionSource(temp.resolve(name)),
                 new HostLimits(10, 64 << 20, Duration.ofMinutes(1)));
         service = new SessionService(host, () -> () -> {}, Status::fromThrowable);
         server = new ServedService(service, Map.of(), () -> true, Status.UNAVAILABLE);

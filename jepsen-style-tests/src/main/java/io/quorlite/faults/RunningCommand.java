@@ -62,7 +62,7 @@ public final class RunningCommand {
     }
 
     /** Kills the command with {@code SIGKILL}, but leaves a node that it started running. */
-    public void killAlone() throws InterruptedException {
+    public void killSparingNode() throws InterruptedException {
         kill(started -> !started.info().commandLine().orElse("").contains(" run "));
     }
 
@@ -74,12 +74,12 @@ public final class RunningCommand {
     }
 
     /** Waits for the command to exit. After the timeout, kills the command and throws {@link InconclusiveError}. */
-    public Command await(long seconds) throws IOException, InterruptedException {
+    public CommandResult await(long seconds) throws IOException, InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             killAll();
             throw new InconclusiveError(line + " did not end within " + seconds + " s:\n" + output());
         }
-        return new Command(
+        return new CommandResult(
                 process.exitValue(),
                 Files.readString(out, StandardCharsets.UTF_8),
                 Files.readString(err, StandardCharsets.UTF_8));

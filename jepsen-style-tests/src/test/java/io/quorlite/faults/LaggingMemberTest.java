@@ -25,7 +25,7 @@ class LaggingMemberTest {
         try (ProcessCluster cluster = new ProcessCluster(Launcher.path(), folder, 3, shortLog)) {
             cluster.startAll();
             write(cluster, 100);
-            int lagging = (ClusterFacts.awaitLeader(cluster) + 1) % 3;
+            int lagging = (ClusterAssertions.awaitLeader(cluster) + 1) % 3;
             cluster.node(lagging).kill();
             UniqueWrites missed = write(cluster, 3_000);
 
@@ -35,12 +35,12 @@ class LaggingMemberTest {
                     "the lagging member answers",
                     Duration.ofSeconds(60),
                     () -> cluster.status(lagging).getLeader() != 0);
-            long newest = ClusterFacts.awaitSameRevision(cluster);
+            long newest = ClusterAssertions.awaitSameRevision(cluster);
             assertThat(cluster.node(lagging).output())
                     .as("its log says what it was sent")
                     .contains("downloaded a snapshot from member", "installed a snapshot");
-            ClusterFacts.nothingAcknowledgedIsLost(cluster, missed.acknowledged());
-            ClusterFacts.allHashesAgree(cluster, newest);
+            ClusterAssertions.nothingAcknowledgedIsLost(cluster, missed.acknowledged());
+            ClusterAssertions.allHashesAgree(cluster, newest);
         }
     }
 

@@ -30,7 +30,7 @@ class LauncherTest {
                 + " && program/bin/node-agent config set --data-dir \"$e\" log.level=debug"
                 + " && test -f \"$e/config.d/90-set.yaml\"";
 
-        Command command = RunningCommand.start(
+        CommandResult command = RunningCommand.start(
                         Path.of("/bin/sh"),
                         folder,
                         Map.of("LC_ALL", "C"),
@@ -47,7 +47,7 @@ class LauncherTest {
     @Test
     void rejectsTooSmallHeapAndNamesTheMinimum() throws Exception {
         for (String heap : List.of("63m", "32M", "1000", "plenty", "g")) {
-            Command command = RunningCommand.start(
+            CommandResult command = RunningCommand.start(
                             Launcher.path(), folder, Map.of("NODE_AGENT_HEAP", heap), "run", "--help")
                     .await(60);
 
@@ -60,7 +60,7 @@ class LauncherTest {
     @Full
     void startsWithMinimumHeap() throws Exception {
         for (String heap : List.of("64m", "65536K", "67108864", "64MiB")) {
-            Command command = RunningCommand.start(
+            CommandResult command = RunningCommand.start(
                             Launcher.path(), folder, Map.of("NODE_AGENT_HEAP", heap), "run", "--help")
                     .await(60);
 
@@ -91,7 +91,8 @@ class LauncherTest {
     }
 
     private String startedWith(Path program, String command) throws Exception {
-        Command ended = RunningCommand.start(program, folder, Map.of(), command).await(60);
+        CommandResult ended =
+                RunningCommand.start(program, folder, Map.of(), command).await(60);
         assertThat(ended.exitCode()).as(ended.all()).isZero();
         return ended.out();
     }

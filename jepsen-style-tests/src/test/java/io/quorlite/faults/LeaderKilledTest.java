@@ -36,10 +36,10 @@ class LeaderKilledTest {
             writes.join(120);
 
             assertThat(writes.count()).isGreaterThanOrEqualTo(WRITES);
-            long newest = ClusterFacts.awaitSameRevision(cluster);
-            ClusterFacts.nothingAcknowledgedIsLost(cluster, writes.acknowledged());
-            ClusterFacts.revisionsHaveNoGap(cluster, newest);
-            ClusterFacts.allHashesAgree(cluster, newest);
+            long newest = ClusterAssertions.awaitSameRevision(cluster);
+            ClusterAssertions.nothingAcknowledgedIsLost(cluster, writes.acknowledged());
+            ClusterAssertions.revisionsHaveNoGap(cluster, newest);
+            ClusterAssertions.allHashesAgree(cluster, newest);
             assertThat(newest - 1)
                     .as("revisions used: acknowledged writes, and at most all those of unknown outcome")
                     .isBetween(
@@ -50,7 +50,7 @@ class LeaderKilledTest {
     }
 
     private static void killTheLeaderAndRestartIt(ProcessCluster cluster, UniqueWrites writes) throws Exception {
-        int leader = ClusterFacts.awaitLeader(cluster);
+        int leader = ClusterAssertions.awaitLeader(cluster);
         cluster.node(leader).kill();
         awaitWrites(writes, Math.min(WRITES, writes.count() + 200));
         cluster.node(leader).start();

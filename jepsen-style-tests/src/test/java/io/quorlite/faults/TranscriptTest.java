@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SafetyVerdict
 class TranscriptTest {
     /** A long election timeout. The replay does not retry, so a busy machine must not cause a leader change. */
-    private static final List<String> PATIENT = List.of("--election-timeout", "2s");
+    private static final List<String> LONG_ELECTION_TIMEOUT = List.of("--election-timeout", "2s");
 
     @TempDir
     Path folder;
@@ -37,16 +37,16 @@ class TranscriptTest {
     @Hunt // in the gate: the small host below, and KubeApiserverTranscriptTest on three members
     @ValueSource(ints = {1, 3})
     void responsesMatchRecordedEtcd(int size) throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(Launcher.path(), folder, size, PATIENT)) {
+        try (ProcessCluster cluster = new ProcessCluster(Launcher.path(), folder, size, LONG_ELECTION_TIMEOUT)) {
             replay(cluster);
         }
     }
 
     @Test
     void responsesMatchRecordedEtcdOnSmallHost() throws Exception {
-        try (HostShare share = new HostShare(SMALL_MEGABYTES, SMALL_CPU_PERCENT);
+        try (ResourceLimits share = new ResourceLimits(SMALL_MEGABYTES, SMALL_CPU_PERCENT);
                 ProcessCluster cluster =
-                        new ProcessCluster(share.holding(Launcher.path(), folder), folder, 1, PATIENT)) {
+                        new ProcessCluster(share.wrap(Launcher.path(), folder), folder, 1, LONG_ELECTION_TIMEOUT)) {
             cluster.node(0).setEnvironment("NODE_AGENT_HEAP", "64m");
             // The build's options may include huge pages, which would not fit into this memory limit.
             cluster.node(0).setEnvironment("NODE_AGENT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");

@@ -1,7 +1,7 @@
 package io.quorlite.agent;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.cli.PlainRun;
+import io.quorlite.agent.cli.RunLineParser;
 
 /** The entry point of the {@code node-agent} process. */
 public final class Main {
@@ -9,6 +9,6 @@ public final class Main {
 
     /** Runs the command that {@code arguments} name and exits with its {@link io.quorlite.agent.refusal.ExitCode}. */
     public static void main(String[] arguments) {
-        System.exit(PlainRun.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
+        System.exit(RunLineParser.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
     }
 }

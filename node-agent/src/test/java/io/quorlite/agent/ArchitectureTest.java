@@ -47,79 +47,79 @@ class ArchitectureTest {
     private static final String TABLES = "io.quorlite.agent.tables..";
 
     @ArchTest
-    static final ArchRule refusalKnowsNobody = onlyKnows(REFUSAL);
+    static final ArchRule errorPackageHasNoDependencies = dependsOnlyOn(REFUSAL);
 
     @ArchTest
-    static final ArchRule httpKnowsNoRoutes = onlyKnows(HTTP, REFUSAL);
+    static final ArchRule httpKnowsNoRoutes = dependsOnlyOn(HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule configKnowsOnlyRefusals = onlyKnows(CONFIG, REFUSAL);
+    static final ArchRule configKnowsOnlyRefusals = dependsOnlyOn(CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule pkiKnowsNoTokensAndNoServers = onlyKnows(PKI, REFUSAL);
+    static final ArchRule pkiKnowsNoTokensAndNoServers = dependsOnlyOn(PKI, REFUSAL);
 
     @ArchTest
-    static final ArchRule tokensKnowOnlyPins = onlyKnows(TOKEN, PKI, REFUSAL);
+    static final ArchRule tokensKnowOnlyPins = dependsOnlyOn(TOKEN, PKI, REFUSAL);
 
     @ArchTest
-    static final ArchRule joinKnowsTokensAndCertificates = onlyKnows(JOIN, TOKEN, PKI, HTTP, REFUSAL);
+    static final ArchRule joinKnowsTokensAndCertificates = dependsOnlyOn(JOIN, TOKEN, PKI, HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule backupsKnowOnlySettings = onlyKnows(BACKUP, CONFIG, HTTP, REFUSAL);
+    static final ArchRule backupsKnowOnlySettings = dependsOnlyOn(BACKUP, CONFIG, HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule activityIsToldByWhatItLooksAt = onlyKnows(ACTIVITY, BACKUP);
+    static final ArchRule activityDependsOnlyOnBackup = dependsOnlyOn(ACTIVITY, BACKUP);
 
     @ArchTest
-    static final ArchRule adminKnowsWhatItServes =
-            onlyKnows(ADMIN, TRACING, ACTIVITY, BACKUP, JOIN, TOKEN, PKI, CONFIG, HTTP, REFUSAL);
+    static final ArchRule adminDependsOnlyOnServedPackages =
+            dependsOnlyOn(ADMIN, TRACING, ACTIVITY, BACKUP, JOIN, TOKEN, PKI, CONFIG, HTTP, REFUSAL);
 
     @ArchTest
     static final ArchRule nodeKnowsNoTerminal =
-            onlyKnows(NODE, ADMIN, TRACING, ACTIVITY, BACKUP, JOIN, TOKEN, PKI, CONFIG, HTTP, REFUSAL);
+            dependsOnlyOn(NODE, ADMIN, TRACING, ACTIVITY, BACKUP, JOIN, TOKEN, PKI, CONFIG, HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule pageKnowsOnlyWhatItShows = onlyKnows(PAGE, ADMIN, HTTP, REFUSAL);
+    static final ArchRule pageDependsOnlyOnAdmin = dependsOnlyOn(PAGE, ADMIN, HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule demoKnowsNoTerminal = onlyKnows(DEMO, NODE, ADMIN, CONFIG, REFUSAL);
+    static final ArchRule demoKnowsNoTerminal = dependsOnlyOn(DEMO, NODE, ADMIN, CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule servicesKnowOnlySettings = onlyKnows(SERVICE, CONFIG, REFUSAL);
+    static final ArchRule servicesKnowOnlySettings = dependsOnlyOn(SERVICE, CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule sysinfoKnowsOnlySettings = onlyKnows(SYSINFO, CONFIG, REFUSAL);
+    static final ArchRule sysinfoKnowsOnlySettings = dependsOnlyOn(SYSINFO, CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule recoveryDecidesAlone = onlyKnows(RECOVER, REFUSAL);
+    static final ArchRule recoverDependsOnlyOnErrors = dependsOnlyOn(RECOVER, REFUSAL);
 
     @ArchTest
-    static final ArchRule monitoringKnowsNoServers = onlyKnows(MONITORING, REFUSAL);
+    static final ArchRule monitoringKnowsNoServers = dependsOnlyOn(MONITORING, REFUSAL);
 
     @ArchTest
-    static final ArchRule copyingKnowsNoNode = onlyKnows(COPY, PKI, CONFIG, REFUSAL);
+    static final ArchRule copyingKnowsNoNode = dependsOnlyOn(COPY, PKI, CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule tracingKnowsOnlySettings = onlyKnows(TRACING, CONFIG, REFUSAL);
+    static final ArchRule tracingKnowsOnlySettings = dependsOnlyOn(TRACING, CONFIG, REFUSAL);
 
     @ArchTest
-    static final ArchRule inspectionAsksNoServers = onlyKnows(INSPECTION, CONFIG, PKI, REFUSAL);
+    static final ArchRule inspectionDependsOnlyOnConfigAndPki = dependsOnlyOn(INSPECTION, CONFIG, PKI, REFUSAL);
 
     @ArchTest
     static final ArchRule upgradesKnowNoTerminal =
-            onlyKnows(UPGRADE, NODE, SERVICE, SYSINFO, COPY, ADMIN, BACKUP, CONFIG, HTTP, REFUSAL);
+            dependsOnlyOn(UPGRADE, NODE, SERVICE, SYSINFO, COPY, ADMIN, BACKUP, CONFIG, HTTP, REFUSAL);
 
     @ArchTest
-    static final ArchRule rehearsalKnowsNobody = onlyKnows(REHEARSAL);
+    static final ArchRule warmupHasNoDependencies = dependsOnlyOn(REHEARSAL);
 
     @ArchTest
-    static final ArchRule theShellKnowsNoNode = onlyKnows(SQL, REFUSAL);
+    static final ArchRule theShellKnowsNoNode = dependsOnlyOn(SQL, REFUSAL);
 
     @ArchTest
-    static final ArchRule movedDatabasesKnowNoNode = onlyKnows(DATABASES, SQL, REFUSAL);
+    static final ArchRule databaseImportDependsOnlyOnSql = dependsOnlyOn(DATABASES, SQL, REFUSAL);
 
     @ArchTest
-    static final ArchRule tablesOfKeysKnowNoTerminal = onlyKnows(TABLES, SQL, ADMIN, HTTP, REFUSAL);
+    static final ArchRule tablesOfKeysKnowNoTerminal = dependsOnlyOn(TABLES, SQL, ADMIN, HTTP, REFUSAL);
 
     @ArchTest
     static final ArchRule onlyTheAdminServerAndClientsOfEtcdsApiKnowNetty = noClasses()
@@ -147,14 +147,14 @@ class ArchitectureTest {
                     "a package-info with @NullMarked", c -> c.getPackage().isAnnotatedWith(NullMarked.class))));
 
     @ArchTest
-    static final ArchRule namesSayWhatAClassIs =
+    static final ArchRule classNamesHaveNoVagueSuffix =
             noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)(\\$.*)?");
 
     /**
      * Returns the rule that classes in {@code from} depend on no agent packages except their own and those in
      * {@code to}.
      */
-    private static ArchRule onlyKnows(String from, String... to) {
+    private static ArchRule dependsOnlyOn(String from, String... to) {
         DescribedPredicate<JavaClass> others = resideInAPackage("io.quorlite.agent..")
                 .and(resideOutsideOfPackages(to))
                 .and(DescribedPredicate.not(resideInAPackage(from)));

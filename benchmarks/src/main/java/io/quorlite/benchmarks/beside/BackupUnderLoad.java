@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.beside;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
+import io.quorlite.benchmarks.load.ClusterConnections;
+import io.quorlite.benchmarks.load.LoadResult;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Seen;
-import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ public final class BackupUnderLoad implements Callable<Integer> {
         Path launcher = root.resolve("node-agent/bin/node-agent");
         try (ServerGroup node = new ServerGroup(ServerGroup.Kind.QUORLITE, launcher, data, 1, List.of())) {
             node.start();
-            try (Target target = new Target(node.clientPorts())) {
+            try (ClusterConnections target = new ClusterConnections(node.clientPorts())) {
                 target.awaitFirstPut(60);
                 measure(target, data.resolve("n1/run/admin.sock"));
             }
@@ -66,7 +66,7 @@ public final class BackupUnderLoad implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(Target target, Path socket) throws Exception {
+    private void measure(ClusterConnections target, Path socket) throws Exception {
         ClosedLoop puts = new ClosedLoop(new Puts(target, keys, VALUE_BYTES));
         for (long filled = 0; filled < keys; ) {
             filled += puts.run(FILLING, 1).operations();
@@ -75,13 +75,13 @@ public final class BackupUnderLoad implements Callable<Integer> {
         say("%8s %8s %6s %9s %8s%n", "puts/s", "with", "lost", "seconds", "MB");
         for (int pair = 0; pair <= pairs; pair++) {
             target.compactPhysically(COMPACTION_SECONDS_MAX); // so that all backups have the same size
-            Seen before = puts.run(inFlight, seconds / 2);
+            LoadResult before = puts.run(inFlight, seconds / 2);
             FutureTask<Long> backup = new FutureTask<>(() -> BackupCall.receivedBytes(socket));
             long start = System.nanoTime();
             new Thread(backup, "backup").start();
-            Seen during = puts.runUntil(inFlight, BACKUP_SECONDS_MAX, backup::isDone);
+            LoadResult during = puts.runUntil(inFlight, BACKUP_SECONDS_MAX, backup::isDone);
             double took = (System.nanoTime() - start) / 1e9;
-            Seen after = puts.run(inFlight, seconds / 2);
+            LoadResult after = puts.run(inFlight, seconds / 2);
             double without = (before.perSecond() + after.perSecond()) / 2;
             double share = 100 * (1 - during.perSecond() / without);
             say(

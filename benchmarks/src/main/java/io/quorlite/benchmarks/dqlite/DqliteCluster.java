@@ -32,7 +32,7 @@ public final class DqliteCluster implements AutoCloseable {
             for (int i = 1; i <= nodes; i++) {
                 start(program, i);
             }
-            unite();
+            formCluster();
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;
@@ -48,7 +48,7 @@ public final class DqliteCluster implements AutoCloseable {
     }
 
     /** Adds the other nodes to the first node, which starts as a single-node cluster. */
-    private void unite() throws IOException, InterruptedException {
+    private void formCluster() throws IOException, InterruptedException {
         int leader = awaitLeader();
         try (DqliteConnection connection = new DqliteConnection(leader)) {
             for (int i = 2; i <= ports.size(); i++) {

@@ -42,8 +42,8 @@ public final class DqliteConnection implements AutoCloseable {
     }
 
     private static final int CONNECT_MILLIS = 2_000;
-    private static final int ANSWER_MILLIS = 60_000;
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int RESPONSE_MILLIS = 60_000;
+    private static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final long PROTOCOL = 1;
 
     private static final int LEADER = 0;
@@ -65,7 +65,7 @@ public final class DqliteConnection implements AutoCloseable {
     public DqliteConnection(int port) throws IOException {
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_MILLIS);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(ANSWER_MILLIS);
+        socket.setSoTimeout(RESPONSE_MILLIS);
         this.input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         ByteBuffer hello = ByteBuffer.allocate(Message.WORD).order(ByteOrder.LITTLE_ENDIAN);
         socket.getOutputStream().write(hello.putLong(PROTOCOL).array());
@@ -73,7 +73,7 @@ public final class DqliteConnection implements AutoCloseable {
 
     /** Returns the leader's port according to this node, or 0 if the node knows no leader. */
     int leaderPort() throws IOException, RefusedException {
-        ByteBuffer answer = ask(request.of(LEADER).number(0));
+        ByteBuffer answer = send(request.of(LEADER).number(0));
         answer.getLong();
         String address = text(answer);
         return address.isEmpty() ? 0 : Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
@@ -81,12 +81,12 @@ public final class DqliteConnection implements AutoCloseable {
 
     /** Adds a node to the cluster as a voter. */
     void join(long id, int port) throws IOException, RefusedException {
-        ask(request.of(ADD).number(id).text("127.0.0.1:" + port));
-        ask(request.of(ASSIGN).number(id).number(VOTER));
+        send(request.of(ADD).number(id).text("127.0.0.1:" + port));
+        send(request.of(ASSIGN).number(id).number(VOTER));
     }
 
     public void open(String database) throws IOException, RefusedException {
-        ask(request.of(OPEN).text(database).number(0).text(""));
+        send(request.of(OPEN).text(database).number(0).text(""));
     }
 
     /**
@@ -96,18 +96,18 @@ public final class DqliteConnection implements AutoCloseable {
      */
     public void update(String sql, Object... parameters) throws IOException, RefusedException {
         int statement = prepared(sql);
-        ask(request.of(EXECUTE).pair(0, statement).parameters(parameters));
+        send(request.of(EXECUTE).pair(0, statement).parameters(parameters));
     }
 
     /** Runs a query and decodes every cell of every row. */
     public DqliteRows query(String sql, Object... parameters) throws IOException, RefusedException {
         int statement = prepared(sql);
         DqliteRows rows = new DqliteRows();
-        ByteBuffer part = ask(request.of(QUERY).pair(0, statement).parameters(parameters));
+        ByteBuffer part = send(request.of(QUERY).pair(0, statement).parameters(parameters));
         while (rows.read(part)) {
             // The node sends the next part only after a TCP ACK for this one, which Linux would delay by 40 ms.
             socket.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
-            part = answer();
+            part = readResponse();
         }
         return rows;
     }
@@ -115,7 +115,7 @@ public final class DqliteConnection implements AutoCloseable {
     private int prepared(String sql) throws IOException, RefusedException {
         Integer known = statements.get(sql);
         if (known == null) {
-            ByteBuffer answer = ask(request.of(PREPARE).number(0).text(sql));
+            ByteBuffer answer = send(request.of(PREPARE).number(0).text(sql));
             answer.getInt();
             known = answer.getInt();
             statements.put(sql, known);
@@ -123,17 +123,17 @@ public final class DqliteConnection implements AutoCloseable {
         return known;
     }
 
-    private ByteBuffer ask(Message message) throws IOException, RefusedException {
+    private ByteBuffer send(Message message) throws IOException, RefusedException {
         ByteBuffer bytes = message.end();
         socket.getOutputStream().write(bytes.array(), 0, bytes.limit());
-        return answer();
+        return readResponse();
     }
 
-    private ByteBuffer answer() throws IOException, RefusedException {
+    private ByteBuffer readResponse() throws IOException, RefusedException {
         byte[] head = new byte[Message.WORD];
         input.readFully(head);
         int words = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt();
-        if (words < 0 || words > ANSWER_BYTES_MAX / Message.WORD) {
+        if (words < 0 || words > RESPONSE_BYTES_MAX / Message.WORD) {
             throw new IOException("dqlite sent an answer of " + words + " words");
         }
         byte[] body = new byte[words * Message.WORD];

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
  * would do. Not thread-safe.
  */
 public final class DqliteRows {
-    private static final long MORE_COME = 0xeeeeeeeeeeeeeeeeL;
-    private static final long ALL_THERE = 0xffffffffffffffffL;
+    private static final long MORE_ROWS = 0xeeeeeeeeeeeeeeeeL;
+    private static final long END_OF_ROWS = 0xffffffffffffffffL;
 
     private static final int INTEGER = 1;
     private static final int TEXT = 3;
@@ -34,8 +34,8 @@ public final class DqliteRows {
         }
         while (part.hasRemaining()) {
             long mark = part.getLong(part.position());
-            if (mark == MORE_COME || mark == ALL_THERE) {
-                return mark == MORE_COME;
+            if (mark == MORE_ROWS || mark == END_OF_ROWS) {
+                return mark == MORE_ROWS;
             }
             row(part, columns);
         }

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.failover;
 
-import io.quorlite.benchmarks.load.Leadership;
+import io.quorlite.benchmarks.load.LeaderFinder;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class LeaderLoss {
     /** One cluster under load, with its measured write pauses. */
     private final class Run implements AutoCloseable {
         private final ServerGroup group;
-        private final Leadership leadership;
+        private final LeaderFinder leadership;
         private final SteadyPuts puts;
         private final List<Long> pauses = new ArrayList<>();
         private final List<Long> controls = new ArrayList<>();
@@ -54,7 +54,7 @@ final class LeaderLoss {
         Run(ServerGroup group) throws Exception {
             this.group = group;
             group.start();
-            this.leadership = new Leadership(group.clientPorts());
+            this.leadership = new LeaderFinder(group.clientPorts());
             this.puts = new SteadyPuts(group.clientPorts());
             leadership.await(WAIT_SECONDS);
             puts.awaitMore(5 * WRITES, WAIT_SECONDS);

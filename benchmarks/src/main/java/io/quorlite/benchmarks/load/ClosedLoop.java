@@ -16,15 +16,15 @@ public final class ClosedLoop {
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
     private static final long POLL_MILLIS = 5;
 
-    private final Operation operation;
+    private final LoadOperation operation;
     private final AtomicInteger next = new AtomicInteger();
 
-    public ClosedLoop(Operation operation) {
+    public ClosedLoop(LoadOperation operation) {
         this.operation = operation;
     }
 
     /** Runs for about {@code seconds}, then waits for the operations in flight. */
-    public Seen run(int inFlight, double seconds) throws InterruptedException {
+    public LoadResult run(int inFlight, double seconds) throws InterruptedException {
         Run run = new Run(inFlight, (long) (seconds * 1e9));
         for (int i = 0; i < inFlight; i++) {
             run.next();
@@ -33,7 +33,7 @@ public final class ClosedLoop {
     }
 
     /** Runs until {@code done} returns true, polled every 5 ms, or until {@code secondsMax} has elapsed. */
-    public Seen runUntil(int inFlight, double secondsMax, BooleanSupplier done) throws InterruptedException {
+    public LoadResult runUntil(int inFlight, double secondsMax, BooleanSupplier done) throws InterruptedException {
         Run run = new Run(inFlight, (long) (secondsMax * 1e9));
         for (int i = 0; i < inFlight; i++) {
             run.next();
@@ -49,7 +49,7 @@ public final class ClosedLoop {
     long once(double secondsMax) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         AtomicLong succeeded = new AtomicLong();
-        operation.start(next.getAndIncrement(), new Operation.Done() {
+        operation.start(next.getAndIncrement(), new LoadOperation.Done() {
             @Override
             public void succeeded(long items) {
                 succeeded.set(1);
@@ -79,11 +79,11 @@ public final class ClosedLoop {
             this.idle = new CountDownLatch(inFlight);
         }
 
-        Seen end(double secondsToGo) throws InterruptedException {
+        LoadResult end(double secondsToGo) throws InterruptedException {
             if (!idle.await((long) secondsToGo + 60, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("requests are still in flight a minute after the end of the run");
             }
-            return new Seen(operations.get(), items.get(), errors.get(), System.nanoTime() - start, latency);
+            return new LoadResult(operations.get(), items.get(), errors.get(), System.nanoTime() - start, latency);
         }
 
         void next() {
@@ -92,7 +92,7 @@ public final class ClosedLoop {
                 idle.countDown();
                 return;
             }
-            operation.start(next.getAndIncrement(), new Operation.Done() {
+            operation.start(next.getAndIncrement(), new LoadOperation.Done() {
                 @Override
                 public void succeeded(long count) {
                     latency.recordValue(Math.min(HIGHEST_MICROS, (System.nanoTime() - sent) / 1_000));

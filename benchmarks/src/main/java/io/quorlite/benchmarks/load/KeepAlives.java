@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Lease keep-alive requests, over one long-lived stream per connection as real clients send them. A stream's responses
  * arrive in request order.
  */
-public final class KeepAlives implements Operation {
+public final class KeepAlives implements LoadOperation {
     private static final int STREAMS = 6;
     private static final long TTL_SECONDS = 3_600;
 
     private final List<Renewals> streams = new ArrayList<>();
 
-    public KeepAlives(Target target) {
+    public KeepAlives(ClusterConnections target) {
         for (int i = 0; i < STREAMS; i++) {
             LeaseGrantResponse lease = LeaseGrpc.newBlockingStub(target.channel(i))
                     .leaseGrant(
@@ -40,7 +40,7 @@ public final class KeepAlives implements Operation {
         private final LeaseKeepAliveRequest request;
         private final StreamObserver<LeaseKeepAliveRequest> requests;
 
-        Renewals(Target target, int number, long lease) {
+        Renewals(ClusterConnections target, int number, long lease) {
             this.request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
             this.requests = target.lease(number).leaseKeepAlive(this);
         }

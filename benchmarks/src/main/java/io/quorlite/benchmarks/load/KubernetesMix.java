@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * A workload that models kube-apiserver. Of every ten operations, four list a namespace of 100 objects, four list it
  * and then open a watch from that revision until the server confirms it, and two update an object.
  */
-public final class KubernetesMix implements Operation {
+public final class KubernetesMix implements LoadOperation {
     private static final int NAMESPACE_KEYS = 100;
 
-    private final Target target;
+    private final ClusterConnections target;
     private final int keys;
     private final Updates updates;
 
-    public KubernetesMix(Target target, int keys) {
+    public KubernetesMix(ClusterConnections target, int keys) {
         this.target = target;
         this.keys = keys;
         this.updates = new Updates(target, keys, 1024);

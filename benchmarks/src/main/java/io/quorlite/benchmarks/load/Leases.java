@@ -8,7 +8,7 @@ public final class Leases {
 
     private Leases() {}
 
-    public static Operation grants(Target target) {
+    public static LoadOperation grants(ClusterConnections target) {
         return (number, done) -> target.lease(number)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build(), done.with(response -> 1));
     }

@@ -10,17 +10,17 @@ import java.util.Random;
  * Puts to a fixed set of keys. Keys are visited with a stride coprime to their count, so N consecutive puts write each
  * of N keys once.
  */
-public final class Puts implements Operation {
+public final class Puts implements LoadOperation {
     static final String PREFIX = "/bench/";
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
     private static final int DIGITS = 8;
     private static final long STRIDE = 7919;
 
-    private final Target target;
+    private final ClusterConnections target;
     private final int keys;
     private final ByteString value;
 
-    public Puts(Target target, int keys, int valueBytes) {
+    public Puts(ClusterConnections target, int keys, int valueBytes) {
         this.target = target;
         this.keys = keys;
         this.value = value(valueBytes);

@@ -15,7 +15,7 @@ public final class Reads {
 
     private Reads() {}
 
-    public static Operation get(Target target, int keys, boolean serializable) {
+    public static LoadOperation get(ClusterConnections target, int keys, boolean serializable) {
         return (number, done) -> target.kv(number)
                 .range(
                         RangeRequest.newBuilder()
@@ -26,23 +26,23 @@ public final class Reads {
     }
 
     /** Returns an operation that lists the first {@code limit} keys, or all keys if {@code limit} is 0. */
-    public static Operation list(Target target, int limit) {
+    public static LoadOperation list(ClusterConnections target, int limit) {
         return (number, done) ->
                 range(target, number, everything().setLimit(limit).build(), done.with(RowCount::rows));
     }
 
-    public static Operation count(Target target) {
+    public static LoadOperation count(ClusterConnections target) {
         return (number, done) ->
                 target.kv(number).range(everything().setCountOnly(true).build(), done.with(response -> 1));
     }
 
     /** Returns an operation that lists all keys page by page at the first page's revision, as kube-apiserver does. */
-    public static Operation pages(Target target, int limit) {
+    public static LoadOperation pages(ClusterConnections target, int limit) {
         return (number, done) -> page(target, number, everything().setLimit(limit), 0, done);
     }
 
     private static void page(
-            Target target, int number, RangeRequest.Builder request, long before, Operation.Done done) {
+            ClusterConnections target, int number, RangeRequest.Builder request, long before, LoadOperation.Done done) {
         range(target, number, request.build(), new StreamObserver<RowCount>() {
             private RowCount page = new RowCount(0, ByteString.EMPTY, false, 0);
 
@@ -72,7 +72,7 @@ public final class Reads {
         });
     }
 
-    static void range(Target target, int number, RangeRequest request, StreamObserver<RowCount> reply) {
+    static void range(ClusterConnections target, int number, RangeRequest request, StreamObserver<RowCount> reply) {
         ClientCalls.asyncUnaryCall(target.channel(number).newCall(RowCount.RANGE, CallOptions.DEFAULT), request, reply);
     }
 

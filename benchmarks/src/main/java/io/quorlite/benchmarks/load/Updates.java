@@ -12,14 +12,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Compare-and-swap updates as Kubernetes makes them: put the key if it is at the last seen revision, otherwise read it.
  */
-public final class Updates implements Operation {
-    private final Target target;
+public final class Updates implements LoadOperation {
+    private final ClusterConnections target;
     private final int keys;
     private final ByteString value;
     /** The revision last seen of each key; 0 for none, so that the first update of each reads it. */
     private final AtomicLongArray revisions;
 
-    public Updates(Target target, int keys, int valueBytes) {
+    public Updates(ClusterConnections target, int keys, int valueBytes) {
         this.target = target;
         this.keys = keys;
         this.value = Puts.value(valueBytes);

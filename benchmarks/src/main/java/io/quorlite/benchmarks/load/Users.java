@@ -19,9 +19,9 @@ public final class Users {
     private static final String USER = "bench";
     private static final String PASSWORD = "bench";
 
-    private final Target target;
+    private final ClusterConnections target;
 
-    public Users(Target target) {
+    public Users(ClusterConnections target) {
         this.target = target;
     }
 
@@ -29,7 +29,7 @@ public final class Users {
      * Enables authentication and returns connections that are logged in as the benchmark user. Other requests are
      * rejected until {@link #disable}.
      */
-    public Target enable() {
+    public ClusterConnections enable() {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(target.channel(0));
         if (!auth.userList(AuthUserListRequest.getDefaultInstance())
                 .getUsersList()
@@ -44,7 +44,7 @@ public final class Users {
         AuthGrpc.newBlockingStub(login(ROOT).channel(0)).authDisable(AuthDisableRequest.getDefaultInstance());
     }
 
-    private Target login(String user) {
+    private ClusterConnections login(String user) {
         return target.with(AuthGrpc.newBlockingStub(target.channel(0))
                 .authenticate(AuthenticateRequest.newBuilder()
                         .setName(user)

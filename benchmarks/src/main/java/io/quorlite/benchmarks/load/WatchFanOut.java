@@ -32,7 +32,7 @@ public final class WatchFanOut {
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
     private static final long SETTLE_SECONDS_MAX = 20;
 
-    private final Target target;
+    private final ClusterConnections target;
     private final int watchers;
     private final int writesPerSecond;
     private final List<ClientCallStreamObserver<WatchRequest>> streams = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class WatchFanOut {
     private final AtomicLong errors = new AtomicLong();
     private volatile Histogram latency = new ConcurrentHistogram(HIGHEST_MICROS, 3);
 
-    public WatchFanOut(Target target, int watchers, int writesPerSecond) {
+    public WatchFanOut(ClusterConnections target, int watchers, int writesPerSecond) {
         this.target = target;
         this.watchers = watchers;
         this.writesPerSecond = writesPerSecond;
@@ -50,7 +50,7 @@ public final class WatchFanOut {
      * Writes for {@code seconds}, then waits up to 20 seconds for all events. In the result, both operations and items
      * count delivered events.
      */
-    public Seen run(double seconds) throws InterruptedException {
+    public LoadResult run(double seconds) throws InterruptedException {
         open();
         try {
             delivered.set(0);
@@ -64,7 +64,8 @@ public final class WatchFanOut {
             }
             long missing = written * watchers - delivered.get();
             long nanos = System.nanoTime() - start;
-            return new Seen(delivered.get(), delivered.get(), errors.get() + Math.max(0, missing), nanos, latency);
+            return new LoadResult(
+                    delivered.get(), delivered.get(), errors.get() + Math.max(0, missing), nanos, latency);
         } finally {
             // Cancel the streams, because the server keeps sending events after a half-close.
             streams.forEach(stream -> stream.cancel("enough", null));

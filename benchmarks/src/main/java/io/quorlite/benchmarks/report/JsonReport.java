@@ -2,8 +2,8 @@ package io.quorlite.benchmarks.report;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Row;
-import io.quorlite.benchmarks.rows.Sample;
 import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ public final class JsonReport {
 
     private JsonReport() {}
 
-    private record Report(Circumstances circumstances, List<RowView> rows) {}
+    private record Report(BenchmarkEnvironment circumstances, List<RowView> rows) {}
 
     private record RowView(
             String name, String unit, boolean moreIsBetter, List<SampleView> ours, List<SampleView> etcd) {}
@@ -29,7 +29,7 @@ public final class JsonReport {
             @Nullable Double peakMegabytes,
             long errors) {}
 
-    static String of(Circumstances circumstances, List<Row> rows) {
+    static String of(BenchmarkEnvironment circumstances, List<Row> rows) {
         return text(
                 new Report(circumstances, rows.stream().map(JsonReport::view).toList()));
     }
@@ -42,13 +42,13 @@ public final class JsonReport {
     private static RowView view(Row row) {
         return new RowView(
                 row.name(),
-                row.unit().sign(),
+                row.unit().symbol(),
                 row.unit().moreIsBetter(),
                 row.samples(Kind.QUORLITE).stream().map(JsonReport::view).toList(),
                 row.samples(Kind.ETCD).stream().map(JsonReport::view).toList());
     }
 
-    public static SampleView view(Sample sample) {
+    public static SampleView view(Repetition sample) {
         return new SampleView(
                 finite(sample.value()),
                 finite(sample.p50Millis()),

@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.report;
 
+import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Row;
-import io.quorlite.benchmarks.rows.Sample;
 import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -21,29 +21,30 @@ public final class MarkdownTable {
         StringBuilder line = new StringBuilder("| ")
                 .append(row.name())
                 .append(" | ")
-                .append(row.unit().sign());
-        both(line, row, Sample::value, "%,.0f");
-        cell(line, range(row.ratios(Sample::value)));
-        quantile(line, row, Sample::p50Millis);
-        quantile(line, row, Sample::p99Millis);
-        both(line, row, Sample::cpuMicros, "%.1f");
-        cell(line, range(row.ratios(Sample::cpuMicros)));
-        both(line, row, Sample::peakMegabytes, "%.0f");
+                .append(row.unit().symbol());
+        both(line, row, Repetition::value, "%,.0f");
+        cell(line, range(row.ratios(Repetition::value)));
+        quantile(line, row, Repetition::p50Millis);
+        quantile(line, row, Repetition::p99Millis);
+        both(line, row, Repetition::cpuMicros, "%.1f");
+        cell(line, range(row.ratios(Repetition::cpuMicros)));
+        both(line, row, Repetition::peakMegabytes, "%.0f");
         for (Kind kind : Kind.values()) {
             cell(
                     line,
-                    Long.toString(
-                            row.samples(kind).stream().mapToLong(Sample::errors).sum()));
+                    Long.toString(row.samples(kind).stream()
+                            .mapToLong(Repetition::errors)
+                            .sum()));
         }
         return line.append(" |").toString();
     }
 
-    private static void quantile(StringBuilder line, Row row, ToDoubleFunction<Sample> quantile) {
+    private static void quantile(StringBuilder line, Row row, ToDoubleFunction<Repetition> quantile) {
         both(line, row, quantile, "%.2f");
         cell(line, number("%.2f", row.median(Kind.QUORLITE, quantile) / row.median(Kind.ETCD, quantile)));
     }
 
-    private static void both(StringBuilder line, Row row, ToDoubleFunction<Sample> property, String format) {
+    private static void both(StringBuilder line, Row row, ToDoubleFunction<Repetition> property, String format) {
         cell(line, number(format, row.median(Kind.QUORLITE, property)));
         cell(line, number(format, row.median(Kind.ETCD, property)));
     }

@@ -67,7 +67,7 @@ final class RatioPlot {
                         + "<circle cx=\"%.1f\" cy=\"%d\" r=\"4.5\" fill=\"%s\"><title>%.2f</title></circle>",
                 LABEL_WIDTH - 10,
                 y + 4,
-                HtmlReport.escape(line.label),
+                BenchmarkReport.escape(line.label),
                 x(line.ratios[0]),
                 x(line.ratios[line.ratios.length - 1]),
                 y,

@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.rows;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
+import io.quorlite.benchmarks.load.ClusterConnections;
+import io.quorlite.benchmarks.load.LoadResult;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Seen;
-import io.quorlite.benchmarks.load.Target;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -16,11 +16,11 @@ final class CompactionUnderLoad {
     /** The timeout of the first compaction, which removes the history of all earlier workloads. */
     private static final long FIRST_COMPACTION_SECONDS_MAX = 900;
 
-    private final Target target;
+    private final ClusterConnections target;
     private final ClosedLoop puts;
     private boolean clear;
 
-    CompactionUnderLoad(Target target, int keys) {
+    CompactionUnderLoad(ClusterConnections target, int keys) {
         this.target = target;
         this.puts = new ClosedLoop(new Puts(target, keys, VALUE_BYTES));
     }
@@ -29,7 +29,7 @@ final class CompactionUnderLoad {
      * Runs one repetition. The result's value is the throughput lost in percent, its latencies are those of puts during
      * the compaction, and its items count all puts.
      */
-    Seen run(double seconds) throws InterruptedException {
+    LoadResult run(double seconds) throws InterruptedException {
         if (!clear) {
             target.compactPhysically(FIRST_COMPACTION_SECONDS_MAX);
             clear = true;
@@ -38,10 +38,10 @@ final class CompactionUnderLoad {
         while (all < REVISIONS) {
             all += puts.run(128, 0.5).operations();
         }
-        Seen before = puts.run(IN_FLIGHT, seconds);
+        LoadResult before = puts.run(IN_FLIGHT, seconds);
         FutureTask<Void> compaction = new FutureTask<>(() -> target.compactPhysically(COMPACTION_SECONDS_MAX), null);
         new Thread(compaction, "compaction").start();
-        Seen during = puts.runUntil(IN_FLIGHT, COMPACTION_SECONDS_MAX, compaction::isDone);
+        LoadResult during = puts.runUntil(IN_FLIGHT, COMPACTION_SECONDS_MAX, compaction::isDone);
         try {
             compaction.get();
         } catch (ExecutionException e) {

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.rows;
 
-import io.quorlite.benchmarks.load.Seen;
+import io.quorlite.benchmarks.load.LoadResult;
 import io.quorlite.benchmarks.servers.ServerGroup;
 
 /**
@@ -16,7 +16,7 @@ final class CpuTrend {
 
     private final ServerGroup group;
     private final int flatAfter;
-    private double least = Double.MAX_VALUE;
+    private double minimum = Double.MAX_VALUE;
     private int notLess;
 
     /**
@@ -30,12 +30,12 @@ final class CpuTrend {
     }
 
     /** Runs one repetition and records its CPU cost. */
-    Seen repeat(Workload.Repetition repetition, double seconds) throws InterruptedException {
+    LoadResult repeat(RowWorkload.Repetition repetition, double seconds) throws InterruptedException {
         long before = group.cpuMicros();
-        Seen seen = repetition.run(seconds);
+        LoadResult seen = repetition.run(seconds);
         double micros = (double) (group.cpuMicros() - before) / Math.max(1, seen.items());
-        notLess = micros < least * STILL_FALLING ? 0 : notLess + 1;
-        least = Math.min(least, micros);
+        notLess = micros < minimum * STILL_FALLING ? 0 : notLess + 1;
+        minimum = Math.min(minimum, micros);
         return seen;
     }
 
@@ -44,7 +44,7 @@ final class CpuTrend {
     }
 
     /** Returns the CPU time per operation, row or event in the cheapest repetition, in microseconds. */
-    double least() {
-        return least;
+    double minimum() {
+        return minimum;
     }
 }

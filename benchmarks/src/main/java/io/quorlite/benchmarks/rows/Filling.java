@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.rows;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
+import io.quorlite.benchmarks.load.ClusterConnections;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Target;
 
 /** Fills a store by writing each of a given number of keys at least once, with 1 KiB values. */
 final class Filling {
@@ -12,7 +12,7 @@ final class Filling {
 
     private Filling() {}
 
-    static void fill(Target target, int keys) throws InterruptedException {
+    static void fill(ClusterConnections target, int keys) throws InterruptedException {
         ClosedLoop puts = new ClosedLoop(new Puts(target, keys, VALUE_BYTES));
         for (long done = 0; done < keys; ) {
             done += puts.run(IN_FLIGHT, SLICE_SECONDS).operations();

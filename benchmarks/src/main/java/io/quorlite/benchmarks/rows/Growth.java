@@ -1,10 +1,10 @@
 package io.quorlite.benchmarks.rows;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
-import io.quorlite.benchmarks.load.Operation;
+import io.quorlite.benchmarks.load.ClusterConnections;
+import io.quorlite.benchmarks.load.LoadOperation;
 import io.quorlite.benchmarks.load.Puts;
 import io.quorlite.benchmarks.load.Reads;
-import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,23 +37,23 @@ final class Growth {
                 new Growth(many, seconds)::run);
     }
 
-    private List<Sample> run(ServerGroup group) throws Exception {
+    private List<Repetition> run(ServerGroup group) throws Exception {
         group.start();
-        List<Sample> samples = new ArrayList<>();
-        try (Target target = new Target(group.clientPorts())) {
+        List<Repetition> samples = new ArrayList<>();
+        try (ClusterConnections target = new ClusterConnections(group.clientPorts())) {
             target.awaitFirstPut(60);
             new WarmUp(group, target, FEW).run(WARM_UP_SECONDS);
             double[] few = rates(target, FEW);
             Filling.fill(target, many);
             double[] filled = rates(target, many);
             for (int i = 0; i < few.length; i++) {
-                samples.add(Sample.of(100 * filled[i] / few[i]));
+                samples.add(Repetition.of(100 * filled[i] / few[i]));
             }
         }
         return samples;
     }
 
-    private double[] rates(Target target, int keys) throws InterruptedException {
+    private double[] rates(ClusterConnections target, int keys) throws InterruptedException {
         return new double[] {
             rate(new Puts(target, keys, Filling.VALUE_BYTES), 128),
             rate(Reads.get(target, keys, false), 128),
@@ -61,13 +61,13 @@ final class Growth {
         };
     }
 
-    private double rate(Operation operation, int inFlight) throws InterruptedException {
+    private double rate(LoadOperation operation, int inFlight) throws InterruptedException {
         ClosedLoop loop = new ClosedLoop(operation);
         loop.run(inFlight, seconds);
         double[] rates = new double[REPETITIONS];
         for (int i = 0; i < REPETITIONS; i++) {
             rates[i] = loop.run(inFlight, seconds).perSecond();
         }
-        return Row.middle(rates);
+        return Row.medianOf(rates);
     }
 }

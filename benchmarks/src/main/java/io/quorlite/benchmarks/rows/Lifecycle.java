@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.rows;
 
-import io.quorlite.benchmarks.load.Target;
+import io.quorlite.benchmarks.load.ClusterConnections;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,17 +33,17 @@ final class Lifecycle {
         return new Scenario("lifecycle " + keys, rows, List.of(), new Lifecycle(keys)::run);
     }
 
-    private List<Sample> run(ServerGroup group) throws Exception {
-        List<Sample> samples = new ArrayList<>();
-        samples.add(Sample.of(firstPutMillis(group)));
+    private List<Repetition> run(ServerGroup group) throws Exception {
+        List<Repetition> samples = new ArrayList<>();
+        samples.add(Repetition.of(firstPutMillis(group)));
         samples.add(memoryAtRest(group));
-        try (Target target = new Target(group.clientPorts())) {
+        try (ClusterConnections target = new ClusterConnections(group.clientPorts())) {
             target.awaitFirstPut(FIRST_PUT_SECONDS_MAX);
             Filling.fill(target, keys);
         }
         samples.add(memoryAtRest(group));
         group.killAll();
-        samples.add(Sample.of(firstPutMillis(group)));
+        samples.add(Repetition.of(firstPutMillis(group)));
         samples.add(memoryAtRest(group));
         return samples;
     }
@@ -51,14 +51,14 @@ final class Lifecycle {
     private static double firstPutMillis(ServerGroup group) throws Exception {
         long start = System.nanoTime();
         group.start();
-        try (Target target = new Target(group.clientPorts())) {
+        try (ClusterConnections target = new ClusterConnections(group.clientPorts())) {
             target.awaitFirstPut(FIRST_PUT_SECONDS_MAX);
         }
         return (System.nanoTime() - start) / 1e6;
     }
 
-    private static Sample memoryAtRest(ServerGroup group) throws InterruptedException {
+    private static Repetition memoryAtRest(ServerGroup group) throws InterruptedException {
         TimeUnit.SECONDS.sleep(REST_SECONDS);
-        return Sample.of(group.residentBytes() / Sample.BYTES_PER_MEGABYTE);
+        return Repetition.of(group.residentBytes() / Repetition.BYTES_PER_MEGABYTE);
     }
 }

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 public final class Row {
     private final String name;
     private final Unit unit;
-    private final List<Sample> ours = new ArrayList<>();
-    private final List<Sample> etcd = new ArrayList<>();
+    private final List<Repetition> ours = new ArrayList<>();
+    private final List<Repetition> etcd = new ArrayList<>();
 
     /**
      * Creates an empty row.
@@ -32,19 +32,19 @@ public final class Row {
         return unit;
     }
 
-    public List<Sample> samples(Kind kind) {
+    public List<Repetition> samples(Kind kind) {
         return kind == Kind.QUORLITE ? ours : etcd;
     }
 
     /** Returns the median of a property over one server kind's samples, or NaN if there are none. */
-    public double median(Kind kind, ToDoubleFunction<Sample> property) {
-        return middle(samples(kind).stream().mapToDouble(property).toArray());
+    public double median(Kind kind, ToDoubleFunction<Repetition> property) {
+        return medianOf(samples(kind).stream().mapToDouble(property).toArray());
     }
 
     /**
      * Returns the ratio of Quorlite's value to etcd's for each pair, in ascending order. Empty if there are no pairs.
      */
-    public double[] ratios(ToDoubleFunction<Sample> property) {
+    public double[] ratios(ToDoubleFunction<Repetition> property) {
         return IntStream.range(0, Math.min(ours.size(), etcd.size()))
                 .mapToDouble(i -> property.applyAsDouble(ours.get(i)) / property.applyAsDouble(etcd.get(i)))
                 .filter(Double::isFinite)
@@ -52,7 +52,7 @@ public final class Row {
                 .toArray();
     }
 
-    public static double middle(double[] values) {
+    public static double medianOf(double[] values) {
         double[] sorted = values.clone();
         Arrays.sort(sorted);
         return sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2];

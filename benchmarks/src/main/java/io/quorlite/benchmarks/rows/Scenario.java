@@ -17,7 +17,7 @@ import java.util.Map;
 public record Scenario(String name, Map<String, Unit> rows, List<String> tracer, Run run) {
     /** The scenario's body. It receives a cluster that is not started, which the caller closes afterwards. */
     public interface Run {
-        List<Sample> on(ServerGroup group) throws Exception;
+        List<Repetition> on(ServerGroup group) throws Exception;
     }
 
     boolean matches(List<String> words) {

@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.rows;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
+import io.quorlite.benchmarks.load.ClusterConnections;
+import io.quorlite.benchmarks.load.LoadResult;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Seen;
-import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +43,10 @@ final class SlowSync {
                 "slow sync", Scenario.inOrder(Unit.PER_SECOND, names), strace, new SlowSync(keys, seconds)::run);
     }
 
-    private List<Sample> run(ServerGroup group) throws Exception {
+    private List<Repetition> run(ServerGroup group) throws Exception {
         group.start();
-        List<Sample> samples = new ArrayList<>();
-        try (Target target = new Target(group.clientPorts())) {
+        List<Repetition> samples = new ArrayList<>();
+        try (ClusterConnections target = new ClusterConnections(group.clientPorts())) {
             target.awaitFirstPut(60);
             new WarmUp(group, target, keys).run(WARM_UP_SECONDS);
             for (Value value : Value.values()) {
@@ -59,12 +59,12 @@ final class SlowSync {
         return samples;
     }
 
-    private Sample sample(ServerGroup group, ClosedLoop puts, int width) throws InterruptedException {
+    private Repetition sample(ServerGroup group, ClosedLoop puts, int width) throws InterruptedException {
         puts.run(width, seconds); // unmeasured run, so that leftover work from the previous row is not counted
-        group.newPeak();
+        group.resetPeak();
         long cpuBefore = group.cpuMicros();
-        Seen seen = puts.run(width, seconds);
-        return Sample.of(seen, group.cpuMicros() - cpuBefore, group.peakBytes());
+        LoadResult seen = puts.run(width, seconds);
+        return Repetition.of(seen, group.cpuMicros() - cpuBefore, group.peakBytes());
     }
 
     private enum Value {

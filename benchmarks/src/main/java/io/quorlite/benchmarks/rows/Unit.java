@@ -17,16 +17,16 @@ public enum Unit {
     /** The throughput with many keys or with authentication, as a percentage of the baseline. */
     PERCENT_LEFT("% left", true);
 
-    private final String sign;
+    private final String symbol;
     private final boolean moreIsBetter;
 
     Unit(String sign, boolean moreIsBetter) {
-        this.sign = sign;
+        this.symbol = sign;
         this.moreIsBetter = moreIsBetter;
     }
 
-    public String sign() {
-        return sign;
+    public String symbol() {
+        return symbol;
     }
 
     public boolean moreIsBetter() {

@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.rows;
 
 import io.quorlite.benchmarks.load.ClosedLoop;
+import io.quorlite.benchmarks.load.ClusterConnections;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Target;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.Locale;
 
@@ -21,7 +21,7 @@ final class WarmUp {
     private final ClosedLoop puts;
     private final int keys;
 
-    WarmUp(ServerGroup group, Target target, int keys) {
+    WarmUp(ServerGroup group, ClusterConnections target, int keys) {
         this.group = group;
         this.puts = new ClosedLoop(new Puts(target, keys, 1024));
         this.keys = keys;
@@ -39,7 +39,7 @@ final class WarmUp {
         }
         System.err.printf(
                 "%s: warmed up for %.0f s, %.0f us of CPU a put at %d in flight%n",
-                group.kind().name().toLowerCase(Locale.ROOT), seconds(start), trend.least(), IN_FLIGHT);
+                group.kind().name().toLowerCase(Locale.ROOT), seconds(start), trend.minimum(), IN_FLIGHT);
     }
 
     private static double seconds(long sinceNanos) {

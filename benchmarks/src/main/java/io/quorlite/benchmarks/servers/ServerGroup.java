@@ -102,13 +102,13 @@ public final class ServerGroup implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    /** Returns the sum of the members' peak resident memory since their start or the last {@link #newPeak}. */
+    /** Returns the sum of the members' peak resident memory since their start or the last {@link #resetPeak}. */
     public long peakBytes() {
         return members.stream().mapToLong(ServerProcess::peakBytes).sum();
     }
 
-    public void newPeak() {
-        members.forEach(ServerProcess::newPeak);
+    public void resetPeak() {
+        members.forEach(ServerProcess::resetPeak);
     }
 
     public void killAll() {

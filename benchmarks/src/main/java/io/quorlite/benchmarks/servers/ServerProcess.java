@@ -13,7 +13,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final long MICROS_PER_TICK = 10_000;
 
     /** The value to write to {@code clear_refs} to reset the peak resident memory; see proc(5). */
-    private static final String NEW_PEAK = "5";
+    private static final String RESET_PEAK = "5";
 
     private final Process process;
     private final boolean traced;
@@ -49,14 +49,14 @@ public final class ServerProcess implements AutoCloseable {
         return statusKilobytes("VmRSS:") * 1024;
     }
 
-    /** Returns the peak resident memory in bytes since the start or the last {@link #newPeak}. */
+    /** Returns the peak resident memory in bytes since the start or the last {@link #resetPeak}. */
     long peakBytes() {
         return statusKilobytes("VmHWM:") * 1024;
     }
 
-    void newPeak() {
+    void resetPeak() {
         try {
-            Files.writeString(Path.of("/proc/" + pid() + "/clear_refs"), NEW_PEAK);
+            Files.writeString(Path.of("/proc/" + pid() + "/clear_refs"), RESET_PEAK);
         } catch (IOException e) {
             throw new UncheckedIOException("a server is gone: see its log", e);
         }

@@ -1,10 +1,10 @@
 package io.quorlite.benchmarks.soak;
 
-import io.quorlite.benchmarks.soak.cluster.Member;
 import io.quorlite.benchmarks.soak.cluster.Members;
-import io.quorlite.benchmarks.soak.samples.Mark;
+import io.quorlite.benchmarks.soak.cluster.SoakNode;
+import io.quorlite.benchmarks.soak.samples.Restart;
 import io.quorlite.benchmarks.soak.samples.Sampler;
-import io.quorlite.benchmarks.soak.traffic.Alarm;
+import io.quorlite.benchmarks.soak.traffic.AbortSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class Operator implements AutoCloseable {
 
     private final Members members;
     private final Sampler sampler;
-    private final Alarm alarm;
+    private final AbortSignal alarm;
     private final Consumer<String> news;
     private volatile boolean over;
     private @Nullable Thread thread;
@@ -31,7 +31,7 @@ final class Operator implements AutoCloseable {
      *
      * @param news receives human-readable progress messages
      */
-    Operator(Members members, Sampler sampler, Alarm alarm, Consumer<String> news) {
+    Operator(Members members, Sampler sampler, AbortSignal alarm, Consumer<String> news) {
         this.members = members;
         this.sampler = sampler;
         this.alarm = alarm;
@@ -74,7 +74,7 @@ final class Operator implements AutoCloseable {
     }
 
     private void restart(Schedule.Step step) throws IOException, InterruptedException {
-        Member member = members.all().get(step.node());
+        SoakNode member = members.all().get(step.node());
         double from = sampler.seconds();
         if (step.kill()) {
             member.kill();
@@ -83,7 +83,7 @@ final class Operator implements AutoCloseable {
         }
         member.start();
         double to = sampler.seconds();
-        sampler.mark(new Mark(step.node(), from, to, step.kill()));
+        sampler.mark(new Restart(step.node(), from, to, step.kill()));
         String what = step.kill() ? "killed and started" : "restarted";
         news.accept(String.format(Locale.ROOT, "%s %s in %.1f s", member.name(), what, to - from));
     }
@@ -123,7 +123,7 @@ final class Operator implements AutoCloseable {
 
     private List<Path> backups() throws IOException {
         List<Path> backups = new ArrayList<>();
-        for (Member member : members.all()) {
+        for (SoakNode member : members.all()) {
             Path folder = member.directory().resolve("backups");
             if (Files.isDirectory(folder)) {
                 try (Stream<Path> files = Files.list(folder)) {

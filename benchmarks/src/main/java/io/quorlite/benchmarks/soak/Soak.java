@@ -1,14 +1,14 @@
 package io.quorlite.benchmarks.soak;
 
 import com.google.gson.JsonParseException;
-import io.quorlite.benchmarks.report.Circumstances;
+import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.soak.cluster.Leak;
-import io.quorlite.benchmarks.soak.judge.Judge;
+import io.quorlite.benchmarks.soak.judge.LeakDetector;
 import io.quorlite.benchmarks.soak.report.SoakJson;
 import io.quorlite.benchmarks.soak.report.SoakPlot;
-import io.quorlite.benchmarks.soak.report.Verdict;
+import io.quorlite.benchmarks.soak.report.SoakVerdict;
 import io.quorlite.benchmarks.soak.report.VerdictTable;
-import io.quorlite.benchmarks.soak.traffic.Alarm;
+import io.quorlite.benchmarks.soak.traffic.AbortSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "Keeps three nodes under the steady traffic of a small Kubernetes cluster, and fails if memory, file descriptors, threads, disk or"
                     + " latency go on rising, or if any answer is wrong.",
             "",
-            Judge.RULE,
+            LeakDetector.RULE,
             "",
             "Ctrl-C ends the nodes and judges what there is. Exits with 0 for a run that passed, with 1 for one that failed."
         })
@@ -39,7 +39,7 @@ public final class Soak implements Callable<Integer> {
     private static final int HOURS_MAX = 1_000;
     private static final int RATE_MAX = 1_000;
 
-    private final Alarm alarm = new Alarm();
+    private final AbortSignal alarm = new AbortSignal();
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
@@ -80,7 +80,7 @@ public final class Soak implements Callable<Integer> {
             if (!status.isDone()) {
                 System.out.println("interrupted: what there is so far is judged");
             }
-            soak.alarm.enough();
+            soak.alarm.stop();
             Runtime.getRuntime().halt(status.join());
         }));
         CommandLine command = new CommandLine(soak)
@@ -113,7 +113,7 @@ public final class Soak implements Callable<Integer> {
             System.out.println("ended before there was anything to judge");
             return 1;
         }
-        Verdict verdict = new Verdict(run.facts().wrong(), Judge.findings(run.recording()));
+        SoakVerdict verdict = new SoakVerdict(run.facts().wrong(), LeakDetector.findings(run.recording()));
         report(results, run, verdict);
         return verdict.passed() ? 0 : 1;
     }
@@ -123,7 +123,7 @@ public final class Soak implements Callable<Integer> {
         // Use a dedicated directory, because everything in it is deleted at the end.
         Path data = parent.resolve("soak-" + ProcessHandle.current().pid());
         return new SoakRun(root.resolve("node-agent/bin/node-agent"), data, results, alarm)
-                .run(new Schedule(hours * 3600), rate, leak, Circumstances.now(line, "no etcd"));
+                .run(new Schedule(hours * 3600), rate, leak, BenchmarkEnvironment.now(line, "no etcd"));
     }
 
     private SoakJson.Run read(Path file) throws IOException {
@@ -141,7 +141,7 @@ public final class Soak implements Callable<Integer> {
         return new CommandLine.ParameterException(new CommandLine(this), why);
     }
 
-    private static void report(Path folder, SoakJson.Run run, Verdict verdict) throws IOException {
+    private static void report(Path folder, SoakJson.Run run, SoakVerdict verdict) throws IOException {
         Files.createDirectories(folder);
         Files.writeString(folder.resolve("soak.json"), SoakJson.of(run, verdict));
         Files.writeString(folder.resolve("soak.svg"), SoakPlot.of(run.recording()));

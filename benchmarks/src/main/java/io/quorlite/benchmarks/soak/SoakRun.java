@@ -1,16 +1,16 @@
 package io.quorlite.benchmarks.soak;
 
-import io.quorlite.benchmarks.report.Circumstances;
+import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.soak.cluster.Leak;
-import io.quorlite.benchmarks.soak.cluster.Member;
 import io.quorlite.benchmarks.soak.cluster.Members;
+import io.quorlite.benchmarks.soak.cluster.SoakNode;
 import io.quorlite.benchmarks.soak.report.MinuteLine;
 import io.quorlite.benchmarks.soak.report.SoakJson;
 import io.quorlite.benchmarks.soak.samples.FullCollections;
 import io.quorlite.benchmarks.soak.samples.Recording;
 import io.quorlite.benchmarks.soak.samples.Sampler;
-import io.quorlite.benchmarks.soak.traffic.Alarm;
-import io.quorlite.benchmarks.soak.traffic.Api;
+import io.quorlite.benchmarks.soak.traffic.AbortSignal;
+import io.quorlite.benchmarks.soak.traffic.MemberClient;
 import io.quorlite.benchmarks.soak.traffic.Traffic;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,29 +29,30 @@ final class SoakRun {
     private final Path launcher;
     private final Path data;
     private final Path results;
-    private final Alarm alarm;
+    private final AbortSignal alarm;
 
     /**
      * Creates a run.
      *
      * @param results the directory to which the nodes' logs are copied
      */
-    SoakRun(Path launcher, Path data, Path results, Alarm alarm) {
+    SoakRun(Path launcher, Path data, Path results, AbortSignal alarm) {
         this.launcher = launcher;
         this.data = data;
         this.results = results;
         this.alarm = alarm;
     }
 
-    SoakJson.Run run(Schedule schedule, int perSecond, Leak leak, Circumstances circumstances)
+    SoakJson.Run run(Schedule schedule, int perSecond, Leak leak, BenchmarkEnvironment circumstances)
             throws IOException, InterruptedException {
         try (Members members = new Members(launcher, data, leak, schedule.seconds())) {
             say("three nodes begin in " + members.folder());
             members.form();
             Queue<String> news = new ConcurrentLinkedQueue<>();
-            List<Api> apis = new ArrayList<>();
-            for (Member member : members.all()) {
-                apis.add(Api.of(member, members.all().get(0).directory().resolve("pki")));
+            List<MemberClient> apis = new ArrayList<>();
+            for (SoakNode member : members.all()) {
+                apis.add(
+                        MemberClient.of(member, members.all().get(0).directory().resolve("pki")));
             }
             try (Traffic traffic = new Traffic(apis, alarm, schedule.eventSeconds(), schedule.compactionSeconds());
                     Sampler sampler = new Sampler(members, apis, alarm, System.nanoTime(), schedule.sampleSeconds());
@@ -92,9 +93,9 @@ final class SoakRun {
         }
     }
 
-    private SoakJson.Facts facts(Circumstances circumstances, Traffic traffic, int backups) {
+    private SoakJson.Facts facts(BenchmarkEnvironment circumstances, Traffic traffic, int backups) {
         return new SoakJson.Facts(
-                circumstances, traffic.answered(), traffic.refused(), traffic.changes(), backups, alarm.wrong());
+                circumstances, traffic.answered(), traffic.refused(), traffic.changes(), backups, alarm.failure());
     }
 
     private static void say(String line) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 
 /** A benchmark client for dqlite that reports failures as JDBC exceptions. */
-final class DqliteClient implements SqlClient {
+final class DqliteClient implements BenchmarkConnection {
     /**
      * The retry backoff that gives dqlite about its best throughput with 16 writers. Shorter backoffs increase
      * contention.
@@ -31,7 +31,7 @@ final class DqliteClient implements SqlClient {
         } catch (IOException e) {
             throw new SQLException("the connection to dqlite broke", BROKEN + "006", e);
         } catch (RefusedException e) {
-            throw new SQLException(e.getMessage(), e.isBusy() ? REPEAT : "HY000", e);
+            throw new SQLException(e.getMessage(), e.isBusy() ? RETRYABLE : "HY000", e);
         }
     }
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A dqlite cluster of separate processes, with clients that connect over the network. */
-final class DqliteNodes implements Served {
+final class DqliteNodes implements RunningDatabase {
     private final DqliteCluster cluster;
 
     DqliteNodes(Path program, Path directory, int nodes) throws IOException, InterruptedException {
@@ -13,12 +13,12 @@ final class DqliteNodes implements Served {
     }
 
     @Override
-    public Contestant contestant() {
-        return Contestant.DQLITE;
+    public SystemUnderTest contestant() {
+        return SystemUnderTest.DQLITE;
     }
 
     @Override
-    public SqlClient open(Place place, int client) throws Exception {
+    public BenchmarkConnection open(ClientPlacement place, int client) throws Exception {
         return new DqliteClient(cluster.connect(NAME));
     }
 

@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.sql;
 
+import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Row;
-import io.quorlite.benchmarks.rows.Sample;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
@@ -13,16 +13,17 @@ import java.util.function.ToDoubleFunction;
  */
 record Goal(String text, ToDoubleFunction<SqlRow> surplus) {
     /** Returns the target that Quorlite's rate is at least {@code ratio} times that of {@code other}. */
-    static Goal times(double ratio, Contestant other) {
+    static Goal times(double ratio, SystemUnderTest other) {
         return new Goal(
                 String.format(Locale.ROOT, "≥ %.2g × %s", ratio, other.title()),
-                row -> Row.middle(row.ratios(other)) - ratio);
+                row -> Row.medianOf(row.ratios(other)) - ratio);
     }
 
     /** Returns the target that Quorlite's value is below {@code value}. */
     static Goal below(double value) {
         return new Goal(
-                String.format(Locale.ROOT, "< %.0f", value), row -> value - row.median(Contestant.OURS, Sample::value));
+                String.format(Locale.ROOT, "< %.0f", value),
+                row -> value - row.median(SystemUnderTest.OURS, Repetition::value));
     }
 
     String verdict(SqlRow row) {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A JDBC benchmark client that caches prepared statements, as connection pools and frameworks do. */
-final class JdbcClient implements SqlClient {
+final class JdbcClient implements BenchmarkConnection {
     private final Connection connection;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
 

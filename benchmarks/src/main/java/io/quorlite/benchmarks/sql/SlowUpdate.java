@@ -1,10 +1,10 @@
 package io.quorlite.benchmarks.sql;
 
+import io.quorlite.benchmarks.load.ClusterConnections;
+import io.quorlite.benchmarks.load.LoadResult;
+import io.quorlite.benchmarks.load.OpenLoop;
 import io.quorlite.benchmarks.load.Puts;
-import io.quorlite.benchmarks.load.Seen;
-import io.quorlite.benchmarks.load.Steady;
-import io.quorlite.benchmarks.load.Target;
-import io.quorlite.benchmarks.rows.Sample;
+import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Unit;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -54,46 +54,46 @@ final class SlowUpdate {
 
     SqlRow run() throws Exception {
         SqlRow row = new SqlRow(name(), Unit.PERCENT_MORE, List.of(Goal.below(PERCENT_MAX)));
-        List<PlainSqlite> files = new ArrayList<>();
-        try (OurNodes ours =
-                        new OurNodes(settings.nodeAgent(), settings.directory().resolve("slow"), nodes);
-                Target target = new Target(ours.ports())) {
+        List<SqliteBaseline> files = new ArrayList<>();
+        try (QuorliteProcesses ours = new QuorliteProcesses(
+                        settings.nodeAgent(), settings.directory().resolve("slow"), nodes);
+                ClusterConnections target = new ClusterConnections(ours.ports())) {
             target.awaitFirstPut(FIRST_PUT_SECONDS_MAX);
             makeTable(ours);
             for (int i = 0; i < Math.max(1, nodes - 1); i++) {
-                PlainSqlite file = new PlainSqlite(settings.directory().resolve("slow-sqlite-" + i));
+                SqliteBaseline file = new SqliteBaseline(settings.directory().resolve("slow-sqlite-" + i));
                 files.add(file);
                 makeTable(file);
             }
             long steps = steps(files.get(0));
-            Steady puts = new Steady(new Puts(target, KEYS, VALUE_BYTES), PUTS_PER_SECOND);
+            OpenLoop puts = new OpenLoop(new Puts(target, KEYS, VALUE_BYTES), PUTS_PER_SECOND);
             puts.run(Math.min(settings.warmUpSeconds(), settings.updateSeconds()));
             for (int pair = 0; pair < settings.pairs(); pair++) {
                 Histogram calm = puts.run(settings.updateSeconds()).latency();
-                row.add(Contestant.OURS, beside(puts, calm, () -> updateOurs(ours, steps)));
-                row.add(Contestant.SQLITE, beside(puts, calm, () -> updatePlain(files, steps)));
+                row.add(SystemUnderTest.OURS, beside(puts, calm, () -> updateOurs(ours, steps)));
+                row.add(SystemUnderTest.SQLITE, beside(puts, calm, () -> updatePlain(files, steps)));
             }
         } finally {
-            files.forEach(PlainSqlite::close);
+            files.forEach(SqliteBaseline::close);
         }
         return row;
     }
 
-    private static void makeTable(Served served) throws Exception {
-        try (SqlClient client = served.open(Place.LEADER, 0)) {
+    private static void makeTable(RunningDatabase served) throws Exception {
+        try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
             client.update("CREATE TABLE slow (steps INTEGER)");
             client.update("INSERT INTO slow VALUES (0)");
         }
     }
 
-    private static void update(Served served, long steps) throws Exception {
-        try (SqlClient client = served.open(Place.LEADER, 0)) {
+    private static void update(RunningDatabase served, long steps) throws Exception {
+        try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
             client.update(UPDATE, steps);
         }
     }
 
     /** Calibrates the number of recursion steps for which the UPDATE takes the configured time on this machine. */
-    private long steps(PlainSqlite file) throws Exception {
+    private long steps(SqliteBaseline file) throws Exception {
         long start = System.nanoTime();
         update(file, STEPS_TRIED);
         double seconds = (System.nanoTime() - start) / 1e9;
@@ -101,15 +101,15 @@ final class SlowUpdate {
     }
 
     /** Runs the UPDATE on Quorlite and waits until every member has applied it. */
-    private void updateOurs(OurNodes ours, long steps) throws Exception {
+    private void updateOurs(QuorliteProcesses ours, long steps) throws Exception {
         update(ours, steps);
         for (int member = 0; member < nodes; member++) {
             awaitSteps(ours, member, steps);
         }
     }
 
-    private static void awaitSteps(OurNodes ours, int member, long steps) throws SQLException {
-        try (SqlClient client = ours.open(member, "?readLevel=stale")) {
+    private static void awaitSteps(QuorliteProcesses ours, int member, long steps) throws SQLException {
+        try (BenchmarkConnection client = ours.open(member, "?readLevel=stale")) {
             while (client.value("SELECT steps FROM slow") != steps) {
                 sleep();
             }
@@ -128,13 +128,13 @@ final class SlowUpdate {
      * Runs the UPDATE on plain SQLite in the cluster's pattern: first once, like the leader, then in parallel, like the
      * followers.
      */
-    private static void updatePlain(List<PlainSqlite> files, long steps) throws Exception {
+    private static void updatePlain(List<SqliteBaseline> files, long steps) throws Exception {
         update(files.get(0), steps);
         if (files.size() > 1) {
             ExecutorService threads = Executors.newFixedThreadPool(files.size());
             try {
                 List<Future<?>> running = new ArrayList<>();
-                for (PlainSqlite file : files) {
+                for (SqliteBaseline file : files) {
                     running.add(threads.submit(() -> {
                         update(file, steps);
                         return null;
@@ -152,7 +152,7 @@ final class SlowUpdate {
     /**
      * Sends puts while {@code work} runs, and returns their p99 increase over the baseline {@code calm}, in percent.
      */
-    private static Sample beside(Steady puts, Histogram calm, Task work) throws Exception {
+    private static Repetition beside(OpenLoop puts, Histogram calm, Task work) throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
             Histogram latency = new Histogram(calm);
@@ -162,13 +162,13 @@ final class SlowUpdate {
                 return null;
             });
             while (!working.isDone()) {
-                Seen seen = puts.run(1);
+                LoadResult seen = puts.run(1);
                 latency.add(seen.latency());
                 errors += seen.errors();
             }
             working.get();
             double ratio = latency.getValueAtPercentile(99) / (double) calm.getValueAtPercentile(99);
-            return new Sample(
+            return new Repetition(
                     (ratio - 1) * 100,
                     latency.getValueAtPercentile(50) / 1e3,
                     latency.getValueAtPercentile(99) / 1e3,

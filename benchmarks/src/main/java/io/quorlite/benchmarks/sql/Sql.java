@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.sql;
 
-import io.quorlite.benchmarks.report.Circumstances;
+import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.JsonReport;
 import io.quorlite.benchmarks.report.JsonReport.SampleView;
 import java.io.IOException;
@@ -90,7 +90,7 @@ public final class Sql implements Callable<Integer> {
                 seconds,
                 warmUpSeconds,
                 updateSeconds);
-        Circumstances circumstances = Circumstances.now(commandLine(), "");
+        BenchmarkEnvironment circumstances = BenchmarkEnvironment.now(commandLine(), "");
         List<SqlRow> seen = new ArrayList<>();
         Files.createDirectories(data);
         try {
@@ -111,7 +111,7 @@ public final class Sql implements Callable<Integer> {
         return 0;
     }
 
-    private String json(Circumstances circumstances, List<SqlRow> seen) throws IOException {
+    private String json(BenchmarkEnvironment circumstances, List<SqlRow> seen) throws IOException {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("command", circumstances.command());
         report.put("date", circumstances.date());
@@ -126,9 +126,9 @@ public final class Sql implements Callable<Integer> {
     private static Map<String, Object> view(SqlRow row) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("name", row.name());
-        view.put("unit", row.unit().sign());
+        view.put("unit", row.unit().symbol());
         view.put("goals", row.goals().stream().map(goal -> goal.verdict(row)).toList());
-        for (Contestant contestant : Contestant.values()) {
+        for (SystemUnderTest contestant : SystemUnderTest.values()) {
             List<SampleView> samples =
                     row.of(contestant).stream().map(JsonReport::view).toList();
             view.put(contestant.title().toLowerCase(Locale.ROOT), samples);

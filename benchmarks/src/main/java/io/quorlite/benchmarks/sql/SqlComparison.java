@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.sql;
 
-import io.quorlite.benchmarks.load.Seen;
-import io.quorlite.benchmarks.rows.Sample;
+import io.quorlite.benchmarks.load.LoadResult;
+import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Unit;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,51 +45,51 @@ final class SqlComparison {
         if (workloads.isEmpty()) {
             return;
         }
-        List<Served> served = new ArrayList<>();
+        List<RunningDatabase> served = new ArrayList<>();
         try {
             serve(embedded, served);
-            for (Served one : served) {
+            for (RunningDatabase one : served) {
                 prepare(one);
             }
             for (SqlWorkload workload : workloads) {
                 finished.accept(row(workload, served));
             }
         } finally {
-            served.forEach(Served::close);
+            served.forEach(RunningDatabase::close);
         }
     }
 
-    private void serve(boolean embedded, List<Served> served) throws Exception {
+    private void serve(boolean embedded, List<RunningDatabase> served) throws Exception {
         served.add(
                 embedded
-                        ? new OurProcess(settings.directory().resolve("embedded"), SqlSettings.NODES)
-                        : new OurNodes(
+                        ? new EmbeddedQuorlite(settings.directory().resolve("embedded"), SqlSettings.NODES)
+                        : new QuorliteProcesses(
                                 settings.nodeAgent(), settings.directory().resolve("ours"), SqlSettings.NODES));
-        served.add(new PlainSqlite(settings.directory().resolve("sqlite")));
+        served.add(new SqliteBaseline(settings.directory().resolve("sqlite")));
         if (settings.dqlite() != null && !embedded) {
             served.add(new DqliteNodes(settings.dqlite(), settings.directory().resolve("dqlite"), SqlSettings.NODES));
         }
     }
 
-    private void prepare(Served served) throws Exception {
-        try (SqlClient client = served.open(Place.LEADER, 0)) {
+    private void prepare(RunningDatabase served) throws Exception {
+        try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
             SqlWork.makeTables(client);
         }
-        if (served.contestant() == Contestant.OURS) { // the other systems are native code and need no JIT warm-up
-            try (SqlLoop warming =
-                    new SqlLoop(SqlWork::transfer, WARM_UP_CLIENTS, client -> served.open(Place.ALL, client))) {
+        if (served.contestant() == SystemUnderTest.OURS) { // the other systems are native code and need no JIT warm-up
+            try (SqlLoop warming = new SqlLoop(
+                    SqlWork::transfer, WARM_UP_CLIENTS, client -> served.open(ClientPlacement.ALL, client))) {
                 warming.run(settings.warmUpSeconds());
             }
         }
     }
 
-    private SqlRow row(SqlWorkload workload, List<Served> all) throws Exception {
+    private SqlRow row(SqlWorkload workload, List<RunningDatabase> all) throws Exception {
         SqlRow row = new SqlRow(workload.name(), Unit.PER_SECOND, workload.goals());
-        List<Served> served =
+        List<RunningDatabase> served =
                 all.stream().filter(one -> workload.has(one.contestant())).toList();
         List<SqlLoop> loops = new ArrayList<>();
         try {
-            for (Served one : served) {
+            for (RunningDatabase one : served) {
                 SqlLoop loop = new SqlLoop(
                         workload.work(),
                         workload.clients(one.contestant()),
@@ -99,8 +99,8 @@ final class SqlComparison {
             }
             for (int pair = 0; pair < settings.pairs(); pair++) {
                 for (int i = 0; i < loops.size(); i++) {
-                    Seen seen = loops.get(i).run(settings.seconds());
-                    row.add(served.get(i).contestant(), Sample.of(seen));
+                    LoadResult seen = loops.get(i).run(settings.seconds());
+                    row.add(served.get(i).contestant(), Repetition.of(seen));
                 }
             }
         } finally {

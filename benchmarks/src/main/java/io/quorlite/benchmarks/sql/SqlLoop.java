@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.sql;
 
-import io.quorlite.benchmarks.load.Seen;
+import io.quorlite.benchmarks.load.LoadResult;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SqlLoop implements AutoCloseable {
     /** Opens a client's connection. */
-    interface Door {
-        SqlClient open(int client) throws Exception;
+    interface ConnectionFactory {
+        BenchmarkConnection open(int client) throws Exception;
     }
 
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -32,7 +32,7 @@ final class SqlLoop implements AutoCloseable {
     private final ExecutorService threads;
     private final AtomicLong next = new AtomicLong();
 
-    SqlLoop(SqlWork work, int count, Door door) throws Exception {
+    SqlLoop(SqlWork work, int count, ConnectionFactory door) throws Exception {
         this.work = work;
         this.threads = Executors.newFixedThreadPool(count);
         try {
@@ -46,7 +46,7 @@ final class SqlLoop implements AutoCloseable {
     }
 
     /** Runs for about {@code seconds}. Attempts in flight at the end complete but are not retried. */
-    Seen run(double seconds) throws InterruptedException, ExecutionException {
+    LoadResult run(double seconds) throws InterruptedException, ExecutionException {
         long start = System.nanoTime();
         long end = start + (long) (seconds * 1e9);
         List<Future<Counted>> running = clients.stream()
@@ -61,7 +61,7 @@ final class SqlLoop implements AutoCloseable {
         }
         long nanos = System.nanoTime() - start;
         long done = latency.getTotalCount();
-        return new Seen(done * 1e9 / nanos, done, done, errors, nanos, latency);
+        return new LoadResult(done * 1e9 / nanos, done, done, errors, nanos, latency);
     }
 
     private record Counted(Histogram latency, long errors) {}
@@ -69,14 +69,14 @@ final class SqlLoop implements AutoCloseable {
     /** One client's connection and loop. Used by one thread at a time. */
     private final class Client {
         private final int number;
-        private final Door door;
+        private final ConnectionFactory door;
         private final long pause;
-        private @Nullable SqlClient connection;
+        private @Nullable BenchmarkConnection connection;
 
-        Client(int number, Door door) throws Exception {
+        Client(int number, ConnectionFactory door) throws Exception {
             this.number = number;
             this.door = door;
-            SqlClient first = door.open(number);
+            BenchmarkConnection first = door.open(number);
             this.connection = first;
             this.pause = TimeUnit.MILLISECONDS.toNanos(first.pauseMillisMax());
         }
@@ -102,17 +102,17 @@ final class SqlLoop implements AutoCloseable {
 
         /** Makes one attempt and returns whether it succeeded. Throws if the error is not retryable. */
         private boolean attempt(long turn) throws Exception {
-            SqlClient open = connection == null ? door.open(number) : connection;
+            BenchmarkConnection open = connection == null ? door.open(number) : connection;
             connection = open;
             try {
                 work.run(open, turn);
                 return true;
             } catch (SQLException e) {
                 String state = String.valueOf(e.getSQLState());
-                if (state.startsWith(SqlClient.BROKEN)) {
+                if (state.startsWith(BenchmarkConnection.BROKEN)) {
                     connection = null;
                     open.close();
-                } else if (state.equals(SqlClient.REPEAT)) {
+                } else if (state.equals(BenchmarkConnection.RETRYABLE)) {
                     open.rollback();
                 } else {
                     throw e;

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.sql;
 
-import io.quorlite.benchmarks.rows.Sample;
+import io.quorlite.benchmarks.rows.Repetition;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
@@ -19,30 +19,30 @@ final class SqlTable {
 
     static String line(SqlRow row) {
         StringJoiner line = new StringJoiner(" | ", "| ", " |");
-        line.add(row.name()).add(row.unit().sign());
-        medians(line, row, Sample::value, "%,.0f");
+        line.add(row.name()).add(row.unit().symbol());
+        medians(line, row, Repetition::value, "%,.0f");
         boolean rate = row.unit().moreIsBetter();
-        line.add(rate ? range(row.ratios(Contestant.SQLITE)) : "–");
-        line.add(rate ? range(row.ratios(Contestant.DQLITE)) : "–");
+        line.add(rate ? range(row.ratios(SystemUnderTest.SQLITE)) : "–");
+        line.add(rate ? range(row.ratios(SystemUnderTest.DQLITE)) : "–");
         line.add(
                 row.goals().isEmpty()
                         ? "–"
                         : row.goals().stream().map(goal -> goal.verdict(row)).collect(Collectors.joining("; ")));
-        medians(line, row, Sample::p50Millis, "%.3f");
-        medians(line, row, Sample::p99Millis, "%.2f");
-        for (Contestant contestant : Contestant.values()) {
+        medians(line, row, Repetition::p50Millis, "%.3f");
+        medians(line, row, Repetition::p99Millis, "%.2f");
+        for (SystemUnderTest contestant : SystemUnderTest.values()) {
             line.add(
                     row.of(contestant).isEmpty()
                             ? "–"
                             : Long.toString(row.of(contestant).stream()
-                                    .mapToLong(Sample::errors)
+                                    .mapToLong(Repetition::errors)
                                     .sum()));
         }
         return line.toString();
     }
 
-    private static void medians(StringJoiner line, SqlRow row, ToDoubleFunction<Sample> property, String format) {
-        for (Contestant contestant : Contestant.values()) {
+    private static void medians(StringJoiner line, SqlRow row, ToDoubleFunction<Repetition> property, String format) {
+        for (SystemUnderTest contestant : SystemUnderTest.values()) {
             double median = row.median(contestant, property);
             line.add(Double.isFinite(median) ? String.format(Locale.ROOT, format, median) : "–");
         }

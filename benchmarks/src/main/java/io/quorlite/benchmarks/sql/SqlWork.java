@@ -9,7 +9,7 @@ interface SqlWork {
      *
      * @param number the operation's sequence number across all clients
      */
-    void run(SqlClient client, long number) throws SQLException;
+    void run(BenchmarkConnection client, long number) throws SQLException;
 
     /** The number of rows in the account table. */
     long ACCOUNTS = 10_000;
@@ -26,7 +26,7 @@ interface SqlWork {
     String NOTE =
             "a hundred characters, as an event or a line of an order may have them, so that pages fill as they do";
 
-    static void makeTables(SqlClient client) throws SQLException {
+    static void makeTables(BenchmarkConnection client) throws SQLException {
         client.update("CREATE TABLE account (id INTEGER PRIMARY KEY, owner TEXT NOT NULL, balance INTEGER NOT NULL)");
         client.update("CREATE TABLE event (id INTEGER PRIMARY KEY, account INTEGER NOT NULL, note TEXT NOT NULL)");
         client.update(
@@ -39,12 +39,12 @@ interface SqlWork {
         return number * STRIDE % ACCOUNTS;
     }
 
-    static void insert(SqlClient client, long number) throws SQLException {
+    static void insert(BenchmarkConnection client, long number) throws SQLException {
         client.update("INSERT INTO event (account, note) VALUES (?, ?)", account(number), NOTE);
     }
 
     /** Transfers money between two accounts and inserts an event row, in one transaction. */
-    static void transfer(SqlClient client, long number) throws SQLException {
+    static void transfer(BenchmarkConnection client, long number) throws SQLException {
         client.begin();
         client.update("UPDATE account SET balance = balance - 1 WHERE id = ?", account(number));
         client.update("UPDATE account SET balance = balance + 1 WHERE id = ?", account(number + 1));
@@ -53,18 +53,18 @@ interface SqlWork {
     }
 
     /** Runs a read-modify-write transaction in which the client computes the new value. */
-    static void interactive(SqlClient client, long number) throws SQLException {
+    static void interactive(BenchmarkConnection client, long number) throws SQLException {
         client.begin();
         long balance = client.value("SELECT balance FROM account WHERE id = ?", account(number));
         client.update("UPDATE account SET balance = ? WHERE id = ?", balance + 1, account(number));
         client.commit();
     }
 
-    static void read(SqlClient client, long number) throws SQLException {
+    static void read(BenchmarkConnection client, long number) throws SQLException {
         client.value("SELECT balance FROM account WHERE id = ?", account(number));
     }
 
-    static void readsInTransaction(SqlClient client, long number) throws SQLException {
+    static void readsInTransaction(BenchmarkConnection client, long number) throws SQLException {
         client.begin();
         for (int i = 0; i < READS; i++) {
             read(client, number * READS + i);
@@ -72,7 +72,7 @@ interface SqlWork {
         client.commit();
     }
 
-    static void scan(SqlClient client, long number) throws SQLException {
+    static void scan(BenchmarkConnection client, long number) throws SQLException {
         long first = number * SCANNED % ACCOUNTS;
         long found = client.rows(
                 "SELECT balance, owner FROM account WHERE id >= ? AND id < ? ORDER BY id", first, first + SCANNED);

@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.sql;
 
-import static io.quorlite.benchmarks.sql.Contestant.DQLITE;
-import static io.quorlite.benchmarks.sql.Contestant.SQLITE;
+import static io.quorlite.benchmarks.sql.SystemUnderTest.DQLITE;
+import static io.quorlite.benchmarks.sql.SystemUnderTest.SQLITE;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ record SqlWorkload(
         String name,
         boolean embedded,
         int clients,
-        Place place,
-        Set<Contestant> others,
+        ClientPlacement place,
+        Set<SystemUnderTest> others,
         List<Goal> goals,
         SqlWork work) {
     private static final String IN_PROCESS = ", in the process";
@@ -27,18 +27,19 @@ record SqlWorkload(
     /** The target for embedded point reads: at most this factor slower than plain SQLite. */
     private static final double READ_SLOWER_MAX = 1.3;
 
-    private static final Set<Contestant> ALL = Set.of(SQLITE, DQLITE);
+    private static final Set<SystemUnderTest> ALL = Set.of(SQLITE, DQLITE);
 
     /** Returns all workloads, in table order. */
     static List<SqlWorkload> all() {
         List<SqlWorkload> all = new ArrayList<>();
         writes(all, "insert", SqlWork::insert);
         writes(all, "three statements", SqlWork::transfer);
-        all.add(network("interactive transaction, 16 clients", 16, Place.ALL, ALL, List.of(), SqlWork::interactive));
-        Set<Contestant> remote = Set.of(DQLITE);
-        all.add(network("point read, 1 client", 1, Place.LEADER, remote, List.of(), SqlWork::read));
-        all.add(network("point read, 16 clients", 16, Place.ALL, remote, List.of(), SqlWork::read));
-        all.add(network("scan of 1,000 rows, 1 client", 1, Place.LEADER, remote, List.of(), SqlWork::scan));
+        all.add(network(
+                "interactive transaction, 16 clients", 16, ClientPlacement.ALL, ALL, List.of(), SqlWork::interactive));
+        Set<SystemUnderTest> remote = Set.of(DQLITE);
+        all.add(network("point read, 1 client", 1, ClientPlacement.LEADER, remote, List.of(), SqlWork::read));
+        all.add(network("point read, 16 clients", 16, ClientPlacement.ALL, remote, List.of(), SqlWork::read));
+        all.add(network("scan of 1,000 rows, 1 client", 1, ClientPlacement.LEADER, remote, List.of(), SqlWork::scan));
         embedded(all);
         return all;
     }
@@ -47,40 +48,52 @@ record SqlWorkload(
         Goal asFast = Goal.times(1, DQLITE);
         Goal tenTimes = Goal.times(10, DQLITE);
         Goal beyondOne = Goal.times(1, SQLITE);
-        all.add(network(name + ", 1 writer at the leader", 1, Place.LEADER, ALL, List.of(asFast), work));
-        all.add(network(name + ", 1 writer at a follower", 1, Place.FOLLOWER, ALL, List.of(asFast), work));
-        all.add(network(name + ", 16 writers", 16, Place.ALL, ALL, List.of(tenTimes, beyondOne), work));
-        all.add(network(name + ", 128 writers", 128, Place.ALL, ALL, List.of(beyondOne), work));
+        all.add(network(name + ", 1 writer at the leader", 1, ClientPlacement.LEADER, ALL, List.of(asFast), work));
+        all.add(network(name + ", 1 writer at a follower", 1, ClientPlacement.FOLLOWER, ALL, List.of(asFast), work));
+        all.add(network(name + ", 16 writers", 16, ClientPlacement.ALL, ALL, List.of(tenTimes, beyondOne), work));
+        all.add(network(name + ", 128 writers", 128, ClientPlacement.ALL, ALL, List.of(beyondOne), work));
     }
 
     private static void embedded(List<SqlWorkload> all) {
         Goal beyondOne = Goal.times(1, SQLITE);
-        all.add(process("insert, 16 writers", 16, Place.ALL, beyondOne, SqlWork::insert));
-        all.add(process("insert, 128 writers", 128, Place.ALL, beyondOne, SqlWork::insert));
-        all.add(process("three statements, 16 writers", 16, Place.ALL, beyondOne, SqlWork::transfer));
-        all.add(process("three statements, 128 writers", 128, Place.ALL, beyondOne, SqlWork::transfer));
+        all.add(process("insert, 16 writers", 16, ClientPlacement.ALL, beyondOne, SqlWork::insert));
+        all.add(process("insert, 128 writers", 128, ClientPlacement.ALL, beyondOne, SqlWork::insert));
+        all.add(process("three statements, 16 writers", 16, ClientPlacement.ALL, beyondOne, SqlWork::transfer));
+        all.add(process("three statements, 128 writers", 128, ClientPlacement.ALL, beyondOne, SqlWork::transfer));
         Goal near = Goal.times(1 / READ_SLOWER_MAX, SQLITE);
-        all.add(process("point read", 1, Place.LEADER, near, SqlWork::read));
-        all.add(process("point read, stale", 1, Place.STALE, near, SqlWork::read));
-        all.add(process("100 point reads in a transaction", 1, Place.LEADER, near, SqlWork::readsInTransaction));
+        all.add(process("point read", 1, ClientPlacement.LEADER, near, SqlWork::read));
+        all.add(process("point read, stale", 1, ClientPlacement.STALE, near, SqlWork::read));
+        all.add(process(
+                "100 point reads in a transaction", 1, ClientPlacement.LEADER, near, SqlWork::readsInTransaction));
         all.add(new SqlWorkload(
-                "scan of 1,000 rows" + IN_PROCESS, true, 1, Place.LEADER, Set.of(SQLITE), List.of(), SqlWork::scan));
+                "scan of 1,000 rows" + IN_PROCESS,
+                true,
+                1,
+                ClientPlacement.LEADER,
+                Set.of(SQLITE),
+                List.of(),
+                SqlWork::scan));
     }
 
     private static SqlWorkload network(
-            String name, int clients, Place place, Set<Contestant> others, List<Goal> goals, SqlWork work) {
+            String name,
+            int clients,
+            ClientPlacement place,
+            Set<SystemUnderTest> others,
+            List<Goal> goals,
+            SqlWork work) {
         return new SqlWorkload(name, false, clients, place, others, goals, work);
     }
 
-    private static SqlWorkload process(String name, int clients, Place place, Goal goal, SqlWork work) {
+    private static SqlWorkload process(String name, int clients, ClientPlacement place, Goal goal, SqlWork work) {
         return new SqlWorkload(name + IN_PROCESS, true, clients, place, Set.of(SQLITE), List.of(goal), work);
     }
 
-    boolean has(Contestant contestant) {
-        return contestant == Contestant.OURS || others.contains(contestant);
+    boolean has(SystemUnderTest contestant) {
+        return contestant == SystemUnderTest.OURS || others.contains(contestant);
     }
 
-    int clients(Contestant contestant) {
+    int clients(SystemUnderTest contestant) {
         return contestant == SQLITE ? 1 : clients;
     }
 }

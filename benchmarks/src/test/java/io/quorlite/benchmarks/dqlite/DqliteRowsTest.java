@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class DqliteRowsTest {
-    private static final long MORE_COME = 0xeeeeeeeeeeeeeeeeL;
-    private static final long ALL_THERE = -1;
+    private static final long MORE_ROWS = 0xeeeeeeeeeeeeeeeeL;
+    private static final long END_OF_ROWS = -1;
 
     private final DqliteRows rows = new DqliteRows();
 
@@ -28,8 +28,8 @@ class DqliteRowsTest {
 
     @Test
     void decodesRowsAcrossResponseParts() throws IOException {
-        assertThat(rows.read(part(MORE_COME, 7, 8))).isTrue();
-        assertThat(rows.read(part(ALL_THERE, 9))).isFalse();
+        assertThat(rows.read(part(MORE_ROWS, 7, 8))).isTrue();
+        assertThat(rows.read(part(END_OF_ROWS, 9))).isFalse();
 
         assertThat(rows.count()).isEqualTo(3);
         assertThat(rows.lastInteger()).isEqualTo(9);
@@ -37,7 +37,7 @@ class DqliteRowsTest {
 
     @Test
     void rejectsTruncatedResponse() {
-        ByteBuffer cut = part(ALL_THERE, 7);
+        ByteBuffer cut = part(END_OF_ROWS, 7);
         cut.limit(cut.limit() - Message.WORD);
 
         assertThatThrownBy(() -> rows.read(cut)).isInstanceOf(IOException.class);

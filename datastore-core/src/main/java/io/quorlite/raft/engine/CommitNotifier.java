@@ -104,7 +104,7 @@ public final class CommitNotifier implements ReplicationListener {
                     return;
                 }
             }
-            tellOrWait();
+            sendOrWait();
         }
 
         void answered() {
@@ -113,10 +113,10 @@ public final class CommitNotifier implements ReplicationListener {
                     return;
                 }
             }
-            tellOrWait();
+            sendOrWait();
         }
 
-        private void tellOrWait() {
+        private void sendOrWait() {
             ThreadId replicator = group.getReplicator(id);
             long sent;
             synchronized (this) {
@@ -138,19 +138,19 @@ public final class CommitNotifier implements ReplicationListener {
             group.sendHeartbeat(id, new RpcResponseClosureAdapter<AppendEntriesResponse>() {
                 @Override
                 public void run(Status status) {
-                    told(sent, status.isOk());
+                    heartbeatDone(sent, status.isOk());
                 }
             });
         }
 
-        private void told(long sent, boolean ok) {
+        private void heartbeatDone(long sent, boolean ok) {
             synchronized (this) {
                 state = State.IDLE;
                 if (!ok || wanted <= sent) {
                     return;
                 }
             }
-            tellOrWait();
+            sendOrWait();
         }
     }
 }

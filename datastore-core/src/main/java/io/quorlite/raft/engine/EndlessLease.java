@@ -27,12 +27,12 @@ final class EndlessLease {
 
     /** Resets a non-leader's endless lease. Waits for SOFAJRaft's lock, under which a leader steps down. */
     static void end(NodeImpl node) {
-        if (!node.isLeader() && isGiven(node)) {
+        if (!node.isLeader() && isEndless(node)) {
             LEADER_HEARD_MILLIS.setVolatile(node, Utils.monotonicMs());
         }
     }
 
-    static boolean isGiven(NodeImpl node) {
+    static boolean isEndless(NodeImpl node) {
         return (long) LEADER_HEARD_MILLIS.getVolatile(node) == Long.MAX_VALUE;
     }
 }

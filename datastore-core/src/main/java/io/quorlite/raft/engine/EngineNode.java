@@ -50,8 +50,8 @@ public final class EngineNode {
     public boolean start(QuorliteNodeOptions options, UnaryOperator<Timer> timers) {
         NodeManager.getInstance().addAddress(self.getEndpoint());
         PeerTransport transport = options.transport();
-        started = ScheduledRaftTimerFactory.stretching(
-                options.patience(),
+        started = ScheduledRaftTimerFactory.startWithBackoff(
+                options.backoff(),
                 timers,
                 () -> transport == null
                         ? node.init(options)

@@ -12,17 +12,17 @@ public interface InstallGate {
     InstallGate OPEN = (request, turn) -> turn.install(() -> {});
 
     /** Receives a request. Called on the event loop; must not block. */
-    void requested(InstallSnapshotRequest request, Turn turn);
+    void requested(InstallSnapshotRequest request, PendingInstall turn);
 
     /**
      * The handle for continuing one request. Exactly one method is called, once, from any thread. Neither method
      * blocks.
      */
-    interface Turn {
+    interface PendingInstall {
         /** Passes the request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not block. */
         void install(Runnable over);
 
         /** Fails the request, so that the leader resends it with its newest snapshot record. */
-        void askAgain();
+        void requestRetry();
     }
 }

@@ -161,7 +161,7 @@ final class NettyRpcClient implements RpcClient {
             throw new IllegalArgumentException("unsupported message type for an RPC between members: "
                     + message.getDescriptorForType().getFullName());
         }
-        if (options != null && message instanceof AppendEntriesRequest append && options.isOver(append.getTerm())) {
+        if (options != null && message instanceof AppendEntriesRequest append && options.isTermOver(append.getTerm())) {
             // A deposed leader's replicator may still finish its current request. It may have read entries that the new
             // leader wrote over this log, or applied the new leader's commit index to its own entries.
             failed.take(new RemotingException(
@@ -170,9 +170,10 @@ final class NettyRpcClient implements RpcClient {
         }
         long timeoutNanos = options == null
                 ? TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
-                : options.answerNanos(kind, timeoutMillis);
+                : options.responseTimeoutNanos(kind, timeoutMillis);
         long memberId = PeerIds.memberId(endpoint);
-        PeerAnswers.Request asked = options == null ? null : options.answers().sent(memberId, message);
+        PeerResponses.Request asked =
+                options == null ? null : options.responses().sent(memberId, message);
         ReplyListener reply = new ReplyListener() {
             @Override
             public void replied(ByteBuf payload) {
@@ -224,7 +225,7 @@ final class NettyRpcClient implements RpcClient {
                 options.replication().answered(PeerIds.memberId(endpoint));
             }
         };
-        if (callback.executor() instanceof AnswerLoop loop && loop.isCurrentThread()) {
+        if (callback.executor() instanceof ResponseExecutor loop && loop.isCurrentThread()) {
             takeUp.run();
         } else {
             complete(callback, takeUp);
@@ -246,7 +247,7 @@ final class NettyRpcClient implements RpcClient {
         } catch (RejectedExecutionException e) {
             // Fall back to the transport's helper thread.
         }
-        transport().runBeside(completion);
+        transport().runOnEventThread(completion);
     }
 
     private PeerTransport transport() {

@@ -57,11 +57,11 @@ public final class NettyRpcServer implements RpcServer {
 
     private final PeerTransport transport;
     private final PeerContexts contexts;
-    private final Suffrage suffrage;
+    private final VotingPolicy votingPolicy;
     private final InstallGate installs;
     private final ThreadPoolExecutor executor;
     private final ThreadPoolExecutor installer;
-    private volatile BooleanSupplier room = () -> true;
+    private volatile BooleanSupplier hasFreeSpace = () -> true;
     private volatile boolean started;
 
     /**
@@ -71,7 +71,7 @@ public final class NettyRpcServer implements RpcServer {
      * @param threads the number of worker threads for votes, ReadIndex and similar requests
      */
     public NettyRpcServer(PeerTransport transport, int threads) {
-        this(transport, threads, Suffrage.FULL, InstallGate.OPEN);
+        this(transport, threads, VotingPolicy.UNRESTRICTED, InstallGate.OPEN);
     }
 
     /**
@@ -79,9 +79,9 @@ public final class NettyRpcServer implements RpcServer {
      *
      * @param installs decides when SOFAJRaft may install a snapshot
      */
-    public NettyRpcServer(PeerTransport transport, int threads, Suffrage suffrage, InstallGate installs) {
+    public NettyRpcServer(PeerTransport transport, int threads, VotingPolicy votingPolicy, InstallGate installs) {
         this.transport = transport;
-        this.suffrage = suffrage;
+        this.votingPolicy = votingPolicy;
         this.installs = installs;
         this.contexts = new PeerContexts(transport, PeerContexts.STALLED_MILLIS);
         String member = MemberIds.text(transport.config().memberId());
@@ -128,7 +128,7 @@ public final class NettyRpcServer implements RpcServer {
      * loop.
      */
     public void takeEntriesWhile(BooleanSupplier room) {
-        this.room = room;
+        this.hasFreeSpace = room;
     }
 
     @Override
@@ -177,18 +177,19 @@ public final class NettyRpcServer implements RpcServer {
             return;
         }
         if (message instanceof RequestVoteRequest vote
-                && ((vote.getPreVote() && suffrage.leads())
-                        || !suffrage.mayVoteFor(vote.getLastLogTerm(), vote.getLastLogIndex()))) {
+                && ((vote.getPreVote() && votingPolicy.leads())
+                        || !votingPolicy.mayVoteFor(vote.getLastLogTerm(), vote.getLastLogIndex()))) {
             request.send(ProtoBody.response(NO_VOTE));
             return;
         }
         if (message instanceof RequestVoteRequest vote
                 && vote.getPreVote()
-                && suffrage.backsUnknown(request.fromMemberId(), vote.getLastLogTerm(), vote.getLastLogIndex())) {
+                && votingPolicy.grantsPreVoteToUnknown(
+                        request.fromMemberId(), vote.getLastLogTerm(), vote.getLastLogIndex())) {
             request.send(ProtoBody.response(PRE_VOTE));
             return;
         }
-        if (kind == EngineMessage.TIMEOUT_NOW && !suffrage.mayStand()) {
+        if (kind == EngineMessage.TIMEOUT_NOW && !votingPolicy.mayStand()) {
             request.send(ProtoBody.response(NO_CANDIDATE));
             return;
         }
@@ -223,7 +224,8 @@ public final class NettyRpcServer implements RpcServer {
             Message message,
             PeerContexts.MemberConnection connection) {
         boolean sequenced = isSequenced(message);
-        if ((sequenced && !room.getAsBoolean()) || connection.voteOrdering().isFull()) {
+        if ((sequenced && !hasFreeSpace.getAsBoolean())
+                || connection.voteOrdering().isFull()) {
             request.refuseOverloaded(); // the leader backs off and retries; a full disk does not reject heartbeats
             return;
         }
@@ -282,7 +284,7 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /** One pending InstallSnapshot request. */
-    private final class Installing implements InstallGate.Turn {
+    private final class Installing implements InstallGate.PendingInstall {
         private final RpcProcessor<Message> processor;
         private final InboundRequest request;
         private final InstallSnapshotRequest message;
@@ -304,7 +306,7 @@ public final class NettyRpcServer implements RpcServer {
         }
 
         @Override
-        public void askAgain() {
+        public void requestRetry() {
             request.send(ProtoBody.response(InstallSnapshotResponse.newBuilder()
                     .setTerm(message.getTerm())
                     .setSuccess(false)

@@ -55,9 +55,9 @@ final class PeerContexts implements PeerListener {
     }
 
     @Override
-    public void departed(long memberId) {
-        transport.runBesideAfter(AWAY_MILLIS, () -> {
-            if (!transport.isPresent(memberId)) {
+    public void inboundDisconnected(long memberId) {
+        transport.runOnEventThreadAfter(AWAY_MILLIS, () -> {
+            if (!transport.hasInboundConnection(memberId)) {
                 drop(memberId);
             }
         });
@@ -111,7 +111,7 @@ final class PeerContexts implements PeerListener {
             }
             if (stalled) {
                 LOG.warn("responses to member {} have stalled; resetting its connection", MemberIds.text(memberId));
-                transport.runBeside(() -> drop(memberId));
+                transport.runOnEventThread(() -> drop(memberId));
                 close();
             }
         }

@@ -15,23 +15,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorliteNodeOptions extends NodeOptions {
     private final @Nullable PeerTransport transport;
-    private final ElectionPatience patience;
+    private final ElectionBackoff backoff;
     private final ReplicationListener replication;
-    private final PeerAnswers answers = new PeerAnswers();
+    private final PeerResponses responses = new PeerResponses();
     private LongSupplier newestTerm = () -> 0;
 
     /**
      * @param transport null for a single-node cluster without networking
-     * @param patience adapts the election and vote timeouts
+     * @param backoff adapts the election and vote timeouts
      * @param replication receives replication events
      */
     public QuorliteNodeOptions(
-            @Nullable PeerTransport transport, ElectionPatience patience, ReplicationListener replication) {
+            @Nullable PeerTransport transport, ElectionBackoff backoff, ReplicationListener replication) {
         this.transport = transport;
-        this.patience = patience;
+        this.backoff = backoff;
         this.replication = replication;
         // A node without a transport gets no responses, but without an executor SOFAJRaft would start threads for them.
-        AnswerLoop loop = new AnswerLoop(transport == null ? GlobalEventExecutor.INSTANCE : transport.eventLoop());
+        ResponseExecutor loop =
+                new ResponseExecutor(transport == null ? GlobalEventExecutor.INSTANCE : transport.eventLoop());
         setAppendEntriesExecutors(new DefaultFixedThreadsExecutorGroup(new SingleThreadExecutor[] {loop}));
     }
 
@@ -46,7 +47,7 @@ public final class QuorliteNodeOptions extends NodeOptions {
     }
 
     /** Returns whether the node has moved past {@code term}, so that its log may contain a later leader's entries. */
-    boolean isOver(long term) {
+    boolean isTermOver(long term) {
         return newestTerm.getAsLong() > term;
     }
 
@@ -60,13 +61,13 @@ public final class QuorliteNodeOptions extends NodeOptions {
      */
     @Override
     public int getElectionTimeoutMs() {
-        return patience.trusted(super.getElectionTimeoutMs());
+        return backoff.effectiveElectionMillis(super.getElectionTimeoutMs());
     }
 
     /** Returns how long a leader stays in office without responses from a quorum, in milliseconds. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return ElectionPatience.SILENT_TIMEOUTS * super.getLeaderLeaseTimeoutMs();
+        return ElectionBackoff.UNRESPONSIVE_TIMEOUTS * super.getLeaderLeaseTimeoutMs();
     }
 
     /**
@@ -76,24 +77,24 @@ public final class QuorliteNodeOptions extends NodeOptions {
      *     here, because a later response would not count as a sign of life although the next heartbeat waits for it
      *     anyway
      */
-    long answerNanos(EngineMessage kind, long engineMillis) {
+    long responseTimeoutNanos(EngineMessage kind, long engineMillis) {
         long electionMillis = super.getElectionTimeoutMs();
         return switch (kind) {
-            case REQUEST_VOTE -> patience.stretched(TimeUnit.MILLISECONDS.toNanos(electionMillis));
+            case REQUEST_VOTE -> backoff.withBackoff(TimeUnit.MILLISECONDS.toNanos(electionMillis));
             case APPEND_ENTRIES ->
                 TimeUnit.MILLISECONDS.toNanos(
-                        Math.max(engineMillis, ElectionPatience.SILENT_TIMEOUTS * electionMillis / 2));
+                        Math.max(engineMillis, ElectionBackoff.UNRESPONSIVE_TIMEOUTS * electionMillis / 2));
             default -> TimeUnit.MILLISECONDS.toNanos(engineMillis);
         };
     }
 
-    ElectionPatience patience() {
-        return patience;
+    ElectionBackoff backoff() {
+        return backoff;
     }
 
     /** Returns the progress of the other members, as observed while this member is the leader. */
-    public PeerAnswers answers() {
-        return answers;
+    public PeerResponses responses() {
+        return responses;
     }
 
     ReplicationListener replication() {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * every millisecond and account for most of an idle node's CPU. SOFAJRaft loads this class as a service. Each timer has
  * one lazily started thread, which is never interrupted, because an interrupt closes the file that a thread is writing.
  *
- * <p>Election and vote timers are extended by the node's {@link ElectionPatience}; see {@link #stretching}.
+ * <p>Election and vote timers are extended by the node's {@link ElectionBackoff}; see {@link #startWithBackoff}.
  */
 @SPI(priority = 10)
 public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
@@ -32,7 +32,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     /** The timer settings of the node that the current thread is starting. */
     private static final ThreadLocal<@Nullable Starting> STARTING = new ThreadLocal<>();
 
-    private record Starting(ElectionPatience patience, UnaryOperator<Timer> timers) {}
+    private record Starting(ElectionBackoff patience, UnaryOperator<Timer> timers) {}
 
     /**
      * Runs {@code init} to start a node whose election timers back off according to {@code patience}. SOFAJRaft shares
@@ -40,7 +40,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
      *
      * @param timers wraps the election, vote and step-down timers
      */
-    static boolean stretching(ElectionPatience patience, UnaryOperator<Timer> timers, BooleanSupplier init) {
+    static boolean startWithBackoff(ElectionBackoff patience, UnaryOperator<Timer> timers, BooleanSupplier init) {
         STARTING.set(new Starting(patience, timers));
         try {
             return init.getAsBoolean();
@@ -52,18 +52,18 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
 
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
-        return patientTimer(name, true);
+        return backoffTimer(name, true);
     }
 
     @Override
     public Timer getVoteTimer(boolean shared, String name) {
-        return patientTimer(name, false);
+        return backoffTimer(name, false);
     }
 
-    private Timer patientTimer(String name, boolean waitsForLeader) {
+    private Timer backoffTimer(String name, boolean waitsForLeader) {
         Starting node = STARTING.get();
         Timer timer = createTimer(name);
-        return node == null ? timer : new PatientTimer(node.timers.apply(timer), node.patience, waitsForLeader);
+        return node == null ? timer : new BackoffTimer(node.timers.apply(timer), node.patience, waitsForLeader);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class EntryCache {
         return found != null && found.getId().getIndex() == index ? EntryCodec.copyOf(found) : null;
     }
 
-    void cutBehind(long lastIndexKept) {
+    void truncateAfter(long lastIndexKept) {
         while (last >= first && last > lastIndexKept) {
             bytes -= release(last);
             last--;
@@ -66,14 +66,14 @@ final class EntryCache {
         clearReads();
     }
 
-    void cutBefore(long firstIndexKept) {
+    void dropBefore(long firstIndexKept) {
         while (first <= last && first < firstIndexKept) {
             evictFirst();
         }
     }
 
     void clear() {
-        cutBehind(0);
+        truncateAfter(0);
         first = 1;
         last = 0;
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class LateReaders {
     private static final Logger log = LoggerFactory.getLogger(LateReaders.class);
     private static final String MANAGER = LogManagerImpl.class.getName();
-    private static final Set<String> QUESTIONS = Set.of("getEntry", "getTerm");
+    private static final Set<String> READ_METHODS = Set.of("getEntry", "getTerm");
     /**
      * Up to this number of threads, all are inspected, including any that block in a wrapper between SOFAJRaft and this
      * log.
@@ -75,7 +75,7 @@ final class LateReaders {
     }
 
     /** Returns whether the oldest entries can be dropped now. If not, the next compaction drops them. */
-    boolean mayCut() {
+    boolean mayCompact() {
         if (awaitPassed(CUT_WAIT_MILLIS_MAX)) {
             delayed = false;
             return true;
@@ -103,7 +103,7 @@ final class LateReaders {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         awaited = true;
         try {
-            Set<Long> late = onTheirWay();
+            Set<Long> late = readingThreads();
             while (true) {
                 late.removeAll(arrived); // any new read of these threads is within the new bounds
                 boolean passed = late.isEmpty() && !lock.hasQueuedThreads();
@@ -111,7 +111,7 @@ final class LateReaders {
                     return passed;
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
-                late.retainAll(onTheirWay());
+                late.retainAll(readingThreads());
             }
         } finally {
             awaited = false;
@@ -123,7 +123,7 @@ final class LateReaders {
      * Returns the IDs of the threads that are reading the log. Takes all stack traces in one safepoint, because on a
      * busy host each safepoint is as costly as waking every running thread.
      */
-    private static Set<Long> onTheirWay() {
+    private static Set<Long> readingThreads() {
         Thread[] all = allThreads();
         long[] candidates = Stream.of(all)
                 .filter(each -> all.length <= FEW_THREADS || each.getState() == Thread.State.RUNNABLE)
@@ -140,7 +140,7 @@ final class LateReaders {
 
     private static boolean isReading(ThreadInfo thread) {
         for (StackTraceElement frame : thread.getStackTrace()) {
-            if (QUESTIONS.contains(frame.getMethodName())
+            if (READ_METHODS.contains(frame.getMethodName())
                     && frame.getClassName().equals(MANAGER)) {
                 return true;
             }

@@ -83,17 +83,17 @@ final class LogRecovery {
         }
         // The directory entries may exist only in the page cache, like everything else read here.
         disk.syncDirectory(directory);
-        finishCuts();
+        deleteDroppedSegments();
         requireNewestSegment();
         readSegments();
-        settle();
+        updateState();
     }
 
     /**
      * Deletes the segments that an interrupted truncation or compaction left. The order does not matter, because the
      * state file keeps the bounds until all of them are deleted.
      */
-    private void finishCuts() throws IOException {
+    private void deleteDroppedSegments() throws IOException {
         long truncateTo = state.value().truncateTo();
         boolean truncating = truncateTo != LogState.Value.NO_TRUNCATION;
         boolean emptied = truncating && truncateTo < state.value().firstIndex();
@@ -139,17 +139,17 @@ final class LogRecovery {
         if (!segments.isEmpty()) {
             readNewest(segments.getLast());
             if (segments.getLast().lastIndex() < firstIndex - 1) {
-                throw damage(segments.getLast(), "the log ends before its first index " + firstIndex);
+                throw corruption(segments.getLast(), "the log ends before its first index " + firstIndex);
             }
         }
-        terms.cutBefore(firstIndex);
+        terms.dropBefore(firstIndex);
     }
 
     /** Reads a segment that is known to be durable up to {@code lastIndex}. */
     private void readTo(Segment segment, long lastIndex) throws IOException {
         readRecords(segment, segment.scanner(), lastIndex);
         if (segment.lastIndex() < lastIndex) {
-            throw damage(
+            throw corruption(
                     segment,
                     "the record is invalid, although the records up to index " + lastIndex + " had been synced");
         }
@@ -169,7 +169,7 @@ final class LogRecovery {
         int lastAppend = readRecords(segment, scanner, Long.MAX_VALUE);
         SegmentScanner.Tail tail = scanner.tail(segment.end(), segment.lastIndex());
         if (tail.proof() >= 0) {
-            throw damage(
+            throw corruption(
                     segment,
                     "the record is invalid, and the later record at offset " + tail.proof()
                             + " shows that it had been synced, so this is not a torn write");
@@ -207,7 +207,7 @@ final class LogRecovery {
             if (record.index() != segment.lastIndex() + 1
                     || record.term() < terms.last()
                     || record.syncedOffset() > offset) {
-                throw damage(
+                throw corruption(
                         segment,
                         "found an out-of-sequence record with index " + record.index() + " and term " + record.term());
             }
@@ -225,7 +225,7 @@ final class LogRecovery {
     /**
      * Updates the state file to match the segments. Runs last, so that a crash before it repeats the whole recovery.
      */
-    private void settle() throws IOException {
+    private void updateState() throws IOException {
         LogState.Value found = state.value();
         long newest = segments.isEmpty() ? 0 : segments.getLast().firstIndex();
         if (newest != found.newestSegment() || found.truncateTo() != LogState.Value.NO_TRUNCATION) {
@@ -233,7 +233,7 @@ final class LogRecovery {
         }
     }
 
-    private static CorruptLogException damage(Segment segment, String why) {
+    private static CorruptLogException corruption(Segment segment, String why) {
         return new CorruptLogException("the Raft log segment " + segment.path() + " is corrupt at offset "
                 + segment.end() + ", index " + (segment.lastIndex() + 1) + ": " + why);
     }

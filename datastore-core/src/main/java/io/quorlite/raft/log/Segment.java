@@ -167,7 +167,7 @@ final class Segment implements Closeable {
     }
 
     /** Drops the entries after {@code lastIndexKept}, in memory only. */
-    void cutBehind(long lastIndexKept) {
+    void truncateAfter(long lastIndexKept) {
         int kept = (int) (lastIndexKept - firstIndex() + 1);
         if (kept < count) {
             end = offsets[kept];
@@ -201,7 +201,10 @@ final class Segment implements Closeable {
         ByteBuffer bytes = ByteBuffer.allocate((slot + 1 < count ? offsets[slot + 1] : end) - start);
         int length = file.read(bytes, start);
         RecordHeader record = length == bytes.capacity() ? RecordHeader.parse(bytes, 0) : null;
-        if (record == null || record.index() != index || record.recordBytes() != length || !isSound(record, bytes)) {
+        if (record == null
+                || record.index() != index
+                || record.recordBytes() != length
+                || !hasValidChecksum(record, bytes)) {
             throw new CorruptLogException("the Raft log segment " + path + " is corrupt at offset " + start + ", index "
                     + index + ": the record was intact when it was written or when the log was opened");
         }
@@ -209,7 +212,7 @@ final class Segment implements Closeable {
         return EntryCodec.decode(record, bytes);
     }
 
-    private boolean isSound(RecordHeader record, ByteBuffer bytes) {
+    private boolean hasValidChecksum(RecordHeader record, ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.slice(4, bytes.capacity() - 4));
         return record.crc() == ((int) crc.getValue() ^ header.salt());

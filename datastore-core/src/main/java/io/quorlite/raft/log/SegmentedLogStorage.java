@@ -360,14 +360,14 @@ public final class SegmentedLogStorage implements LogStorage {
             return change(() -> {
                 if (firstIndexKept > lastIndex) {
                     makeEmpty(firstIndexKept);
-                } else if (firstIndexKept > firstIndex && readers.mayCut()) {
-                    cutBefore(firstIndexKept);
+                } else if (firstIndexKept > firstIndex && readers.mayCompact()) {
+                    dropBefore(firstIndexKept);
                 }
             });
         }
     }
 
-    private void cutBefore(long firstIndexKept) throws IOException {
+    private void dropBefore(long firstIndexKept) throws IOException {
         state.write(firstIndexKept, segments.getLast().firstIndex());
         List<Segment> dropped = new ArrayList<>();
         lock.writeLock().lock();
@@ -376,8 +376,8 @@ public final class SegmentedLogStorage implements LogStorage {
             while (segments.getFirst().lastIndex() < firstIndexKept) {
                 dropped.add(segments.removeFirst());
             }
-            terms.cutBefore(firstIndexKept);
-            cache.cutBefore(firstIndexKept);
+            terms.dropBefore(firstIndexKept);
+            cache.dropBefore(firstIndexKept);
         } finally {
             lock.writeLock().unlock();
         }
@@ -396,13 +396,13 @@ public final class SegmentedLogStorage implements LogStorage {
                 if (lastIndexKept == firstIndex - 1) {
                     makeEmpty(firstIndex);
                 } else if (lastIndexKept < lastIndex) {
-                    cutBehind(lastIndexKept);
+                    truncateAfter(lastIndexKept);
                 }
             });
         }
     }
 
-    private void cutBehind(long lastIndexKept) throws IOException {
+    private void truncateAfter(long lastIndexKept) throws IOException {
         readers.awaitLast();
         Segment kept = segmentOf(lastIndexKept);
         // 1. Record the truncation. From here on, recovery finishes it after a crash.
@@ -413,10 +413,10 @@ public final class SegmentedLogStorage implements LogStorage {
             while (segments.getLast() != kept) {
                 dropped.add(segments.removeLast());
             }
-            kept.cutBehind(lastIndexKept);
+            kept.truncateAfter(lastIndexKept);
             lastIndex = lastIndexKept;
-            terms.cutBehind(lastIndexKept);
-            cache.cutBehind(lastIndexKept);
+            terms.truncateAfter(lastIndexKept);
+            cache.truncateAfter(lastIndexKept);
         } finally {
             lock.writeLock().unlock();
         }
@@ -449,7 +449,7 @@ public final class SegmentedLogStorage implements LogStorage {
         try {
             dropped = new ArrayList<>(segments);
             segments.clear();
-            terms.cutBehind(0);
+            terms.truncateAfter(0);
             cache.clear();
             firstIndex = nextIndex;
             lastIndex = nextIndex - 1;

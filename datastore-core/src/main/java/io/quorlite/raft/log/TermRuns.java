@@ -35,13 +35,13 @@ final class TermRuns {
         return count == 0 ? 0 : terms[count - 1];
     }
 
-    void cutBehind(long lastIndexKept) {
+    void truncateAfter(long lastIndexKept) {
         while (count > 0 && starts[count - 1] > lastIndexKept) {
             count--;
         }
     }
 
-    void cutBefore(long firstIndexKept) {
+    void dropBefore(long firstIndexKept) {
         int drop = 0;
         while (drop + 1 < count && starts[drop + 1] <= firstIndexKept) {
             drop++;

@@ -115,7 +115,7 @@ public final class VoteStore implements RaftMetaStorage {
             return false;
         }
         try {
-            requireLawful(newTerm, peer);
+            requireValidTransition(newTerm, peer);
             file.write(encode(newTerm, peer));
         } catch (IOException | RuntimeException e) {
             fail(e);
@@ -126,7 +126,7 @@ public final class VoteStore implements RaftMetaStorage {
         return true;
     }
 
-    private void requireLawful(long newTerm, PeerId peer) {
+    private void requireValidTransition(long newTerm, PeerId peer) {
         if (newTerm < term) {
             throw new IllegalStateException("the Raft term must not decrease from " + term + " to " + newTerm);
         }

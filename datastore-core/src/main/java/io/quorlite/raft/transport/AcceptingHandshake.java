@@ -147,7 +147,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!over) {
             // if the dialer aborted, it logs the reason itself
-            refuse(ctx, PeerTls.isGivenUp(cause) ? null : PeerTls.describe(cause));
+            refuse(ctx, PeerTls.isAbortedByPeer(cause) ? null : PeerTls.describe(cause));
         }
     }
 }

@@ -27,25 +27,25 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     private static final Logger LOG = LoggerFactory.getLogger(InboundPeers.class);
 
     /** The maximum number of connections with an unfinished handshake. Real peers never need more. */
-    private static final int STRANGERS_MAX = 64;
+    private static final int HANDSHAKES_MAX = 64;
 
     private static final int BACKLOG = 128;
     private static final int REMEMBERED_REFUSALS_MAX = 256;
 
     private final PeerTransportConfig config;
-    private final EventLoops loops;
+    private final PeerEventLoops loops;
     private final RequestSinks sinks;
     private final PeerEvents events;
     private final Admission admission;
     private final LongFunction<PeerTraffic> traffic;
     private final Map<Long, PeerConnection> connections = new ConcurrentHashMap<>();
-    private final AtomicInteger strangers = new AtomicInteger();
+    private final AtomicInteger handshakes = new AtomicInteger();
     private final Set<String> reportedRefusals = new LinkedHashSet<>(); // guarded by itself
     private @Nullable Channel server;
 
     InboundPeers(
             PeerTransportConfig config,
-            EventLoops loops,
+            PeerEventLoops loops,
             RequestSinks sinks,
             PeerEvents events,
             Admission admission,
@@ -88,8 +88,8 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     }
 
     private void accept(SocketChannel channel) {
-        if (strangers.incrementAndGet() > STRANGERS_MAX) {
-            strangers.decrementAndGet();
+        if (handshakes.incrementAndGet() > HANDSHAKES_MAX) {
+            handshakes.decrementAndGet();
             channel.close();
             return;
         }
@@ -103,7 +103,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
             accepted = true;
         } finally {
             if (!accepted) {
-                strangers.decrementAndGet(); // Netty closes the channel and logs the cause
+                handshakes.decrementAndGet(); // Netty closes the channel and logs the cause
             }
         }
     }
@@ -115,7 +115,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
 
     @Override
     public void established(PeerConnection connection) {
-        strangers.decrementAndGet();
+        handshakes.decrementAndGet();
         long memberId = connection.memberId();
         PeerConnection before = connections.put(memberId, connection);
         if (before != null) {
@@ -123,13 +123,13 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
             // this one.
             before.close("replaced by a newer connection from the same member");
         }
-        events.tell(listener -> listener.arrived(memberId));
+        events.publish(listener -> listener.inboundConnected(memberId));
     }
 
     @Override
     public void refused(ChannelHandlerContext ctx, @Nullable String reason) {
-        strangers.decrementAndGet();
-        if (reason != null && isNews(ctx, reason)) {
+        handshakes.decrementAndGet();
+        if (reason != null && isFirstRejection(ctx, reason)) {
             LOG.warn(
                     "{} closed a connection from {}: {}",
                     MemberIds.text(config.memberId()),
@@ -142,7 +142,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
      * Returns whether this rejection has not been logged yet for this host. A rejected client keeps reconnecting, and
      * should cause only one log line per reason.
      */
-    private boolean isNews(ChannelHandlerContext ctx, String reason) {
+    private boolean isFirstRejection(ChannelHandlerContext ctx, String reason) {
         String host = ctx.channel().remoteAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
                 : "";
@@ -158,7 +158,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
     public void closed(PeerConnection connection, String reason) {
         if (connections.remove(connection.memberId(), connection)) {
             LOG.debug("the connection from {} is closed: {}", MemberIds.text(connection.memberId()), reason);
-            events.tell(listener -> listener.departed(connection.memberId()));
+            events.publish(listener -> listener.inboundDisconnected(connection.memberId()));
         }
     }
 

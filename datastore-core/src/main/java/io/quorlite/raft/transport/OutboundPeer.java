@@ -35,7 +35,7 @@ final class OutboundPeer implements PeerConnection.Owner {
      * After this many short-lived connections, connects and disconnects are no longer logged until a connection is
      * stable.
      */
-    private static final int SHORT_LIVES_TOLD = 5;
+    private static final int SHORT_CONNECTIONS_LOGGED = 5;
 
     private enum State {
         IDLE,
@@ -48,7 +48,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     private final long memberId;
     private final PeerTransportConfig config;
     private final AddressBook book;
-    private final EventLoops loops;
+    private final PeerEventLoops loops;
     private final EventLoop loop;
     private final RequestSinks sinks;
     private final Executor resolver;
@@ -62,7 +62,7 @@ final class OutboundPeer implements PeerConnection.Owner {
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
     private int delayMillis;
-    private int shortLives;
+    private int shortConnections;
     private long connectedAtNanos;
     private boolean reportedDown;
     private @Nullable String reportedRefusal;
@@ -72,7 +72,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             long memberId,
             PeerTransportConfig config,
             AddressBook book,
-            EventLoops loops,
+            PeerEventLoops loops,
             RequestSinks sinks,
             Executor resolver,
             PeerEvents events,
@@ -230,10 +230,10 @@ final class OutboundPeer implements PeerConnection.Owner {
         connectedAtNanos = System.nanoTime();
         reportedDown = false;
         reportedRefusal = null;
-        if (shortLives < SHORT_LIVES_TOLD) {
+        if (shortConnections < SHORT_CONNECTIONS_LOGGED) {
             LOG.info("{} connected to {} at {}", MemberIds.text(config.memberId()), name, address);
         }
-        events.tell(listener -> listener.connected(memberId));
+        events.publish(listener -> listener.connected(memberId));
     }
 
     private void failed(String address, Throwable problem) {
@@ -249,7 +249,7 @@ final class OutboundPeer implements PeerConnection.Owner {
                 LOG.warn("{} cannot complete the handshake with {} at {}: {}", self, name, address, reportedRefusal);
             }
             if (problem instanceof RemovedMemberException) {
-                events.tell(listener -> listener.removed(memberId));
+                events.publish(listener -> listener.removed(memberId));
             }
             pause(config.refusedDelayMillis());
             return;
@@ -272,7 +272,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             return; // the connection closed before it was put into use
         }
         connection = null;
-        events.tell(listener -> listener.disconnected(memberId));
+        events.publish(listener -> listener.disconnected(memberId));
         if (state == State.CLOSED) {
             return;
         }
@@ -280,9 +280,9 @@ final class OutboundPeer implements PeerConnection.Owner {
         reportedDown = true;
         if (System.nanoTime() - connectedAtNanos > STABLE_NANOS) {
             delayMillis = config.reconnectDelayMinMillis();
-            shortLives = 0;
+            shortConnections = 0;
         }
-        if (++shortLives <= SHORT_LIVES_TOLD) {
+        if (++shortConnections <= SHORT_CONNECTIONS_LOGGED) {
             LOG.info("{} lost its connection to {}: {}", MemberIds.text(config.memberId()), name, reason);
         }
         pause(nextDelayMillis());

@@ -70,7 +70,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     private volatile @Nullable String closeReason;
     private volatile boolean used;
 
-    private final SilenceWatch silence;
+    private final PeerKeepAlive keepAlive;
     private final LongObjectMap<PendingCall> pending = new LongObjectHashMap<>();
     private @Nullable Future<?> expiry;
     private long expiryNanos; // when the expiry task is due
@@ -79,8 +79,8 @@ final class PeerConnection extends ByteToMessageDecoder {
     private long pingedNanos;
     private boolean pinged;
     private long receivedBytes;
-    private long toldReceivedBytes;
-    private long toldSentBytes;
+    private long reportedReceivedBytes;
+    private long reportedSentBytes;
 
     PeerConnection(
             long memberId,
@@ -98,7 +98,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         this.owner = owner;
         this.traffic = traffic;
         this.certificate = PeerTls.certificate(channel.pipeline());
-        this.silence = new SilenceWatch(channel, outbound, outbound ? SILENT_TICKS_OUTBOUND : SILENT_TICKS_INBOUND);
+        this.keepAlive = new PeerKeepAlive(channel, outbound, outbound ? SILENT_TICKS_OUTBOUND : SILENT_TICKS_INBOUND);
         this.queue = new OutboundQueue(channel, config.outboundBytesMax(), this::written, this::neverWritten);
     }
 
@@ -158,17 +158,17 @@ final class PeerConnection extends ByteToMessageDecoder {
     void reply(int kind, int flags, long requestId, FrameBody body) {
         int frameBytes = Frame.HEADER_BYTES + body.bytes();
         if (frameBytes > config.frameBytesMax() || frameBytes < 0) {
-            withhold(kind, requestId, "the response exceeds the maximum frame size");
+            replyWithError(kind, requestId, "the response exceeds the maximum frame size");
         } else if (queue.reserve(frameBytes) || (frameBytes <= SHORT_REPLY_BYTES && queue.reserveShort(frameBytes))) {
             queue.add(encode(kind, flags, requestId, body, frameBytes), null);
         } else if (frameBytes > SHORT_REPLY_BYTES) {
-            withhold(kind, requestId, "the response was dropped because the send queue is full");
+            replyWithError(kind, requestId, "the response was dropped because the send queue is full");
         } else {
             close("the peer has stopped reading responses");
         }
     }
 
-    private void withhold(int kind, long requestId, String why) {
+    private void replyWithError(int kind, long requestId, String why) {
         reply(kind, Frame.REPLY | Frame.FAILURE, requestId, FrameBody.failure(Frame.FAILURE_FAILED, why));
     }
 
@@ -206,7 +206,7 @@ final class PeerConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-        silence.received();
+        keepAlive.received();
         super.channelRead(ctx, message);
     }
 
@@ -257,7 +257,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         if ((flags & Frame.FAILURE) != 0) {
             fail(call, failureOf(payload));
         } else {
-            tell(() -> call.listener().replied(payload));
+            notifySafely(() -> call.listener().replied(payload));
         }
     }
 
@@ -273,7 +273,7 @@ final class PeerConnection extends ByteToMessageDecoder {
 
     private void written(PendingCall call) {
         pending.put(call.requestId(), call);
-        lookAt(call.deadlineNanos());
+        scheduleExpiry(call.deadlineNanos());
     }
 
     private void neverWritten(PendingCall call) {
@@ -289,7 +289,7 @@ final class PeerConnection extends ByteToMessageDecoder {
      * Schedules a scan for timed-out calls at {@code deadlineNanos}, unless an earlier one is scheduled. One timer for
      * the earliest deadline avoids waking an idle member for calls that completed long ago.
      */
-    private void lookAt(long deadlineNanos) {
+    private void scheduleExpiry(long deadlineNanos) {
         if (expiry != null) {
             if (expiryNanos - deadlineNanos <= 0) {
                 return;
@@ -325,7 +325,7 @@ final class PeerConnection extends ByteToMessageDecoder {
                                     + call.kind() + ")"));
         }
         if (leftNanos != Long.MAX_VALUE) {
-            lookAt(now + leftNanos);
+            scheduleExpiry(now + leftNanos);
         }
     }
 
@@ -341,7 +341,7 @@ final class PeerConnection extends ByteToMessageDecoder {
         if (!channel.isActive()) {
             return;
         }
-        switch (silence.tick(queue.flushedBytes())) {
+        switch (keepAlive.tick(queue.flushedBytes())) {
             case ASK -> ping();
             case GONE -> {
                 close("keep-alive timeout: no data was received from the peer");
@@ -353,7 +353,7 @@ final class PeerConnection extends ByteToMessageDecoder {
                 }
             }
         }
-        tellTraffic();
+        reportTraffic();
         unusedTicks = used || owner.kept() ? 0 : unusedTicks + 1;
         used = false;
         if (unusedTicks > UNUSED_TICKS) {
@@ -363,10 +363,10 @@ final class PeerConnection extends ByteToMessageDecoder {
         scheduleTick();
     }
 
-    private void tellTraffic() {
-        traffic.moved(queue.flushedBytes() - toldSentBytes, receivedBytes - toldReceivedBytes);
-        toldSentBytes = queue.flushedBytes();
-        toldReceivedBytes = receivedBytes;
+    private void reportTraffic() {
+        traffic.moved(queue.flushedBytes() - reportedSentBytes, receivedBytes - reportedReceivedBytes);
+        reportedSentBytes = queue.flushedBytes();
+        reportedReceivedBytes = receivedBytes;
     }
 
     private void ping() {
@@ -382,7 +382,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
-        tellTraffic();
+        reportTraffic();
         String reason = closeReason == null ? "the peer closed the connection" : closeReason;
         List<PendingCall> lost = new ArrayList<>(pending.values());
         pending.clear();
@@ -408,11 +408,11 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     private void fail(PendingCall call, PeerUnavailableException failure) {
-        tell(() -> call.listener().failed(failure));
+        notifySafely(() -> call.listener().failed(failure));
     }
 
     /** Runs a listener callback. An exception from it must not affect other calls or the connection. */
-    private static void tell(Runnable notification) {
+    private static void notifySafely(Runnable notification) {
         try {
             notification.run();
         } catch (RuntimeException e) {

@@ -27,7 +27,7 @@ final class PeerEvents {
         listeners.remove(listener);
     }
 
-    void tell(Consumer<PeerListener> event) {
+    void publish(Consumer<PeerListener> event) {
         for (PeerListener listener : listeners) {
             try {
                 executor.execute(() -> {

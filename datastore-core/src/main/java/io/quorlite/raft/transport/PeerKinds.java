@@ -18,13 +18,13 @@ public final class PeerKinds {
     public static final int BARRIER = 33;
 
     /** A request to the leader's state machine. */
-    public static final int ASK_LEADER = 34;
+    public static final int LEADER_REQUEST = 34;
 
     /** The first kind used for snapshot transfer. */
     public static final int SNAPSHOT_FIRST = 35;
 
     /** The sender's address, announced on each new connection. */
-    public static final int WHEREABOUTS = 64;
+    public static final int ANNOUNCE_ADDRESS = 64;
 
     /** The exclusive upper bound of all kinds. */
     public static final int LIMIT = 256;

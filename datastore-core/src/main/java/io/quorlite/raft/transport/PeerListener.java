@@ -9,10 +9,10 @@ public interface PeerListener {
     default void disconnected(long memberId) {}
 
     /** Called when the member has established an inbound connection. */
-    default void arrived(long memberId) {}
+    default void inboundConnected(long memberId) {}
 
     /** Called when the member's inbound connection is lost and no newer one has replaced it. */
-    default void departed(long memberId) {}
+    default void inboundDisconnected(long memberId) {}
 
     /** Called each time a peer rejects our connection because this member was removed from the cluster. */
     default void removed(long byMemberId) {}

@@ -91,7 +91,7 @@ public final class PeerTls {
     /**
      * Returns why an established connection that used {@code certificate} must be closed, or null if it may stay open.
      */
-    @Nullable String refusalOfStanding(@Nullable X509Certificate certificate, long memberId) {
+    @Nullable String refusalOfEstablished(@Nullable X509Certificate certificate, long memberId) {
         return refusal(certificate, memberId, check::refusalOfStanding);
     }
 
@@ -124,7 +124,7 @@ public final class PeerTls {
      * Returns whether the peer aborted the TLS handshake. Its close alert is then unencrypted, because it has no keys
      * yet, and JDK 17 reports that as a truncated encrypted record.
      */
-    static boolean isGivenUp(Throwable problem) {
+    static boolean isAbortedByPeer(Throwable problem) {
         String text = describe(problem);
         return text.contains("AEAD cipher fragment (2)")
                 || (text.contains("plaintext alert") && text.contains("close_notify"))

@@ -50,7 +50,7 @@ public class PeerTransport implements AutoCloseable {
     private final ThreadPoolExecutor eventThread;
     private final ThreadPoolExecutor resolverThread;
     private final PeerEvents events;
-    private final EventLoops loops;
+    private final PeerEventLoops loops;
     private final EventExecutor eventLoop;
     private final InboundPeers inbound;
     private volatile @Nullable PeerAddress boundAddress;
@@ -66,7 +66,7 @@ public class PeerTransport implements AutoCloseable {
         this.eventThread = thread("peer-events-" + name);
         this.resolverThread = thread("peer-resolver-" + name);
         this.events = new PeerEvents(eventThread);
-        this.loops = EventLoops.start(config.ioThreads(), "peer-io-" + name);
+        this.loops = PeerEventLoops.start(config.ioThreads(), "peer-io-" + name);
         this.eventLoop = loops.group().next();
         this.inbound = new InboundPeers(config, loops, sinks, events, admission, this::traffic);
     }
@@ -113,7 +113,7 @@ public class PeerTransport implements AutoCloseable {
     }
 
     private void check(PeerTls tls, PeerConnection connection) {
-        String refusal = tls.refusalOfStanding(connection.certificate(), connection.memberId());
+        String refusal = tls.refusalOfEstablished(connection.certificate(), connection.memberId());
         if (refusal != null) {
             LOG.warn(
                     "{} is closing its connection to {}: {}",
@@ -279,7 +279,7 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /** Returns whether the member has an inbound connection. */
-    public boolean isPresent(long memberId) {
+    public boolean hasInboundConnection(long memberId) {
         return inbound.isPresent(memberId);
     }
 
@@ -287,7 +287,7 @@ public class PeerTransport implements AutoCloseable {
      * Runs an infrequent task that must not run on an event loop. It runs on the listeners' thread, in order with
      * connection events.
      */
-    public void runBeside(Runnable task) {
+    public void runOnEventThread(Runnable task) {
         try {
             eventThread.execute(task);
         } catch (RejectedExecutionException e) {
@@ -296,9 +296,9 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /** Runs a task on the listeners' thread after {@code delayMillis}. */
-    public void runBesideAfter(long delayMillis, Runnable task) {
+    public void runOnEventThreadAfter(long delayMillis, Runnable task) {
         try {
-            var unused = loops.group().schedule(() -> runBeside(task), delayMillis, TimeUnit.MILLISECONDS);
+            var unused = loops.group().schedule(() -> runOnEventThread(task), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the transport is closed", e);
         }

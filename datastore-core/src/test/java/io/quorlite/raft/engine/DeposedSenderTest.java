@@ -47,7 +47,7 @@ class DeposedSenderTest {
             });
             TransportCluster.connect(leader, 2);
             QuorliteNodeOptions options =
-                    new QuorliteNodeOptions(leader, new ElectionPatience(() -> true), new Unheard());
+                    new QuorliteNodeOptions(leader, new ElectionBackoff(() -> true), new NoOpListener());
             options.setElectionTimeoutMs(60_000);
             options.setNewestTerm(term::get);
             NettyRpcClient client = new NettyRpcClient();
@@ -102,7 +102,7 @@ class DeposedSenderTest {
         return answer;
     }
 
-    private static final class Unheard implements ReplicationListener {
+    private static final class NoOpListener implements ReplicationListener {
         @Override
         public void replicators(ReplicatorGroup replicators) {}
 

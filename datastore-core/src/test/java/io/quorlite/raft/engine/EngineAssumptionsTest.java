@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
 @SafetyVerdict
 class EngineAssumptionsTest {
     /** An election timeout in milliseconds that is long enough to keep the leader on a busy machine. */
-    private static final int PATIENT = 2_000;
+    private static final int LONG_ELECTION_MILLIS = 2_000;
 
-    private static final int QUICK = 400;
+    private static final int SHORT_ELECTION_MILLIS = 400;
 
     @BeforeAll
     static void quietEngine() {
@@ -68,7 +68,7 @@ class EngineAssumptionsTest {
     }
 
     private static Kind refusal(Status status) {
-        ReplicationException refusal = ProposalRefusal.of(status);
+        ReplicationException refusal = ProposalRejection.of(status);
         if (refusal == null) {
             throw new AssertionError("not known as a refusal: " + status);
         }
@@ -81,7 +81,7 @@ class EngineAssumptionsTest {
     void replicatorWakeUpTasksHaveLogManagerClassName() throws Exception {
         RecordingPool pool = new RecordingPool();
         ThreadPoolsFactory.registerThreadPool("recorded", pool);
-        try (EngineGroup group = three(PATIENT)) {
+        try (EngineGroup group = three(LONG_ELECTION_MILLIS)) {
             group.members.forEach(member -> member.group = "recorded");
             group.start();
             EngineMember leader = group.leader();
@@ -109,18 +109,18 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** {@link ProposalRefusal} relies on the status texts that this test and the next ones check. */
+    /** {@link ProposalRejection} relies on the status texts that this test and the next ones check. */
     @Test
     @Full
     void recognizesFollowerRejectionByMessage() throws Exception {
-        try (EngineGroup group = three(PATIENT).start()) {
+        try (EngineGroup group = three(LONG_ELECTION_MILLIS).start()) {
             assertThat(refusal(ended(group.follower().propose(1)))).isEqualTo(Kind.NOT_LEADER);
         }
     }
 
     @Test
     void recognizesWrongTermRejectionByMessage() throws Exception {
-        try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
+        try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             CompletableFuture<Status> outcome = new CompletableFuture<>();
 
             group.leader().node().apply(new Task(ByteBuffer.allocate(4), outcome::complete, 1_000_000));
@@ -132,7 +132,7 @@ class EngineAssumptionsTest {
     @Test
     @Full
     void recognizesRejectionDuringLeadershipTransferByMessage() throws Exception {
-        try (EngineGroup group = three(PATIENT).start()) {
+        try (EngineGroup group = three(LONG_ELECTION_MILLIS).start()) {
             EngineMember leader = group.leader();
             EngineMember silent = group.follower();
             assertThat(ended(leader.propose(1)).isOk()).isTrue();
@@ -152,7 +152,7 @@ class EngineAssumptionsTest {
     @Test
     @Full
     void possiblyAppendedProposalIsNotClassifiedAsRejected() throws Exception {
-        try (EngineGroup group = three(QUICK).start()) {
+        try (EngineGroup group = three(SHORT_ELECTION_MILLIS).start()) {
             EngineMember leader = group.leader();
             for (EngineMember member : group.members) {
                 if (member != leader) {
@@ -163,14 +163,14 @@ class EngineAssumptionsTest {
             Status lost = ended(leader.propose(1)); // completes when the leader steps down
 
             assertThat(lost.isOk()).isFalse();
-            assertThat(ProposalRefusal.of(lost)).isNull();
+            assertThat(ProposalRejection.of(lost)).isNull();
         }
     }
 
     /** {@link EngineNode#propose} relies on this behaviour. */
     @Test
     void stoppingOrStoppedNodeRejectsProposal() throws Exception {
-        try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
+        try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             Node node = group.leader().node();
             node.shutdown();
             assertThat(refusal(ended(proposeLate(node)))).isEqualTo(Kind.STOPPED);
@@ -188,7 +188,7 @@ class EngineAssumptionsTest {
 
     @Test
     void closuresRunInProposalOrder() throws Exception {
-        try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
+        try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             EngineMember leader = group.leader();
             List<Integer> ended = new CopyOnWriteArrayList<>();
             for (int i = 0; i < 200; i++) {
@@ -205,18 +205,18 @@ class EngineAssumptionsTest {
     /** If this test fails, the workaround in {@link EndlessLease} is no longer needed. */
     @Test
     void soleVoterSetsLeaderTimestampToMaxValue() throws Exception {
-        try (EngineGroup group = new EngineGroup(QUICK, 0x11L).start()) {
+        try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             NodeImpl node = (NodeImpl) group.leader().node();
 
-            Await.until("its lease is endless", () -> EndlessLease.isGiven(node));
+            Await.until("its lease is endless", () -> EndlessLease.isEndless(node));
         }
     }
 
-    /** {@link ScheduledRaftTimerFactory#stretching} relies on this behaviour. */
+    /** {@link ScheduledRaftTimerFactory#startWithBackoff} relies on this behaviour. */
     @Test
     void createsElectionTimersOnThreadThatStartsNode() throws Exception {
         AtomicInteger timers = new AtomicInteger();
-        try (EngineGroup group = new EngineGroup(QUICK, 0x11L)) {
+        try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L)) {
             group.members.get(0).timers = timer -> {
                 timers.incrementAndGet();
                 return timer;
@@ -230,11 +230,11 @@ class EngineAssumptionsTest {
         }
     }
 
-    /** {@link AnswerLoop} relies on being the only thread that handles responses. */
+    /** {@link ResponseExecutor} relies on being the only thread that handles responses. */
     @Test
     @Full
     void handlesResponsesOnConfiguredExecutor() throws Exception {
-        try (EngineGroup group = three(PATIENT).start()) {
+        try (EngineGroup group = three(LONG_ELECTION_MILLIS).start()) {
             EngineMember leader = group.leader();
 
             Await.until("another member has answered", () -> leader.answeredOn != null);

@@ -27,11 +27,11 @@ import org.slf4j.LoggerFactory;
 @SafetyVerdict
 class EngineGroupTest {
     /** An election timeout in milliseconds for tests in which the leader must not change, even on a busy machine. */
-    private static final int PATIENT = 2_000;
+    private static final int LONG_ELECTION_MILLIS = 2_000;
 
-    private static final int QUICK = 400;
+    private static final int SHORT_ELECTION_MILLIS = 400;
 
-    private EngineGroup group = new EngineGroup(QUICK);
+    private EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS);
     private List<EngineMember> members = List.of();
 
     @BeforeAll
@@ -79,7 +79,7 @@ class EngineGroupTest {
 
     @Test
     void electsLeaderAndReplicatesPipelinedEntries() throws Exception {
-        start(QUICK);
+        start(SHORT_ELECTION_MILLIS);
         proposeAll(group.leader(), 0, 10_000);
 
         awaitAppliedEverywhere(10_000);
@@ -88,7 +88,7 @@ class EngineGroupTest {
     /** SOFAJRaft's executor can miss a wake-up, which would delay a follower's response by a second. */
     @Test
     void appendEntriesBypassesSofaJraftExecutor() throws Exception {
-        start(PATIENT);
+        start(LONG_ELECTION_MILLIS);
         proposeAll(group.leader(), 0, 100);
         awaitAppliedEverywhere(100);
 
@@ -100,7 +100,7 @@ class EngineGroupTest {
 
     @Test
     void servesReadIndexOnLeaderAndFollower() throws Exception {
-        start(PATIENT);
+        start(LONG_ELECTION_MILLIS);
         EngineMember leader = group.leader();
         proposeAll(leader, 0, 10);
 
@@ -113,7 +113,7 @@ class EngineGroupTest {
 
     @Test
     void electsNewLeaderWhenLeaderTransportStops() throws Exception {
-        start(QUICK);
+        start(SHORT_ELECTION_MILLIS);
         EngineMember old = group.leader();
         proposeAll(old, 0, 100);
 
@@ -134,7 +134,7 @@ class EngineGroupTest {
 
     @Test
     void restartedFollowerCatchesUp() throws Exception {
-        start(PATIENT);
+        start(LONG_ELECTION_MILLIS);
         EngineMember leader = group.leader();
         proposeAll(leader, 0, 100);
         EngineMember follower = group.follower();
@@ -149,7 +149,7 @@ class EngineGroupTest {
 
     @Test
     void replicationContinuesWhenConnectionsBreakUnderLoad() throws Exception {
-        start(PATIENT);
+        start(LONG_ELECTION_MILLIS);
         EngineMember leader = group.leader();
         int proposed = 0;
         for (int round = 0; round < 20; round++) {
@@ -172,7 +172,7 @@ class EngineGroupTest {
 
     @Test
     void transfersLeadership() throws Exception {
-        start(PATIENT);
+        start(LONG_ELECTION_MILLIS);
         EngineMember leader = group.leader();
         EngineMember next = group.follower();
         proposeAll(leader, 0, 10);

@@ -52,7 +52,7 @@ final class EngineMember implements AutoCloseable {
     final SlowDisk disk = new SlowDisk();
     private final MemoryLogStorage log = new MemoryLogStorage(disk);
     private final MemoryVoteStorage votes = new MemoryVoteStorage(disk);
-    private final ElectionPatience patience = new ElectionPatience(() -> true);
+    private final ElectionBackoff patience = new ElectionBackoff(() -> true);
     private volatile Numbers numbers = new Numbers(patience);
     private @Nullable PeerTransport transport;
     private @Nullable RaftGroupService service;
@@ -67,9 +67,9 @@ final class EngineMember implements AutoCloseable {
     private static final class Numbers extends StateMachineAdapter {
         final List<Integer> applied = new ArrayList<>();
         volatile int count;
-        private final ElectionPatience patience;
+        private final ElectionBackoff patience;
 
-        Numbers(ElectionPatience patience) {
+        Numbers(ElectionBackoff patience) {
             this.patience = patience;
         }
 
@@ -155,7 +155,7 @@ final class EngineMember implements AutoCloseable {
         options.setRaftOptions(raft);
         RaftGroupService running = new RaftGroupService(this.group, PeerIds.of(id), options, server);
         service = running;
-        ScheduledRaftTimerFactory.stretching(patience, timers, () -> running.start() != null);
+        ScheduledRaftTimerFactory.startWithBackoff(patience, timers, () -> running.start() != null);
     }
 
     Node node() {

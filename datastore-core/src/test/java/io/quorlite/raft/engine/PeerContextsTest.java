@@ -42,12 +42,12 @@ class PeerContextsTest {
         PeerContexts contexts = contexts(two, HOUR_MILLIS);
         PeerTransport one = cluster.start(ONE);
         one.keepConnected(List.of(TWO));
-        Await.until("arrived", () -> two.isPresent(ONE));
+        Await.until("arrived", () -> two.hasInboundConnection(ONE));
         contexts.of(ONE).setAttribute("key", "value");
 
         two.disconnectInbound(ONE, "the test says so");
-        Await.until("lost", () -> !one.isConnected(TWO) || two.isPresent(ONE));
-        Await.until("back", () -> two.isPresent(ONE) && one.isConnected(TWO));
+        Await.until("lost", () -> !one.isConnected(TWO) || two.hasInboundConnection(ONE));
+        Await.until("back", () -> two.hasInboundConnection(ONE) && one.isConnected(TWO));
 
         assertThat(contexts.of(ONE).getAttribute("key")).isEqualTo("value");
         assertThat(closed).isEmpty();

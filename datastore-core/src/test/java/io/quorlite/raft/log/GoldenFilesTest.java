@@ -1,10 +1,10 @@
 package io.quorlite.raft.log;
 
-import static io.quorlite.raft.log.Entries.assertHolds;
-import static io.quorlite.raft.log.Entries.configuration;
-import static io.quorlite.raft.log.Entries.data;
-import static io.quorlite.raft.log.Entries.peers;
-import static io.quorlite.raft.log.Entries.run;
+import static io.quorlite.raft.log.TestEntries.assertHolds;
+import static io.quorlite.raft.log.TestEntries.configuration;
+import static io.quorlite.raft.log.TestEntries.data;
+import static io.quorlite.raft.log.TestEntries.peers;
+import static io.quorlite.raft.log.TestEntries.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.sofajraft.entity.LogEntry;

@@ -1,7 +1,7 @@
 package io.quorlite.raft.log;
 
-import static io.quorlite.raft.log.Entries.data;
-import static io.quorlite.raft.log.Entries.run;
+import static io.quorlite.raft.log.TestEntries.data;
+import static io.quorlite.raft.log.TestEntries.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.sofajraft.FSMCaller;

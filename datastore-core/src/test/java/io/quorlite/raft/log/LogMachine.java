@@ -87,8 +87,8 @@ final class LogMachine {
             long index = model.lastIndex() + 1 + i;
             entries.add(
                     (seed + i) % 7 == 0
-                            ? Entries.configuration(index, term, "10.0.0.1:" + (1 + index % 9), "h:2:0:5")
-                            : Entries.data(index, term, (int) ((bytes + i * 97L) % 3000)));
+                            ? TestEntries.configuration(index, term, "10.0.0.1:" + (1 + index % 9), "h:2:0:5")
+                            : TestEntries.data(index, term, (int) ((bytes + i * 97L) % 3000)));
         }
         List<Model> prefixes = new ArrayList<>();
         for (int taken = 0; taken < count; taken++) {
@@ -133,7 +133,7 @@ final class LogMachine {
         List<LogEntry> entries = new ArrayList<>();
         List<Model> possible = new ArrayList<>(List.of(model));
         for (int i = 0; i < count; i++) {
-            entries.add(Entries.data(model.lastIndex() + 1 + i, term, (int) ((bytes + seed * i) % 700)));
+            entries.add(TestEntries.data(model.lastIndex() + 1 + i, term, (int) ((bytes + seed * i) % 700)));
             possible.add(model.with(entries));
         }
         assertThat(log.appendEntries(entries)).isZero();
@@ -160,7 +160,7 @@ final class LogMachine {
                 List<Throwable> met = new ArrayList<>();
                 SegmentedLogStorage found =
                         SegmentedLogStorage.open(changed, DIRECTORY, OPTIONS, Runnable::run, () -> ++salt, met::add);
-                Entries.assertHolds(found, model.firstIndex(), model.entries());
+                TestEntries.assertHolds(found, model.firstIndex(), model.entries());
             }
         } catch (CorruptLogException refused) {
             assertThat(refused).hasMessageContaining(DIRECTORY.toString());
@@ -233,7 +233,7 @@ final class LogMachine {
                         + possible.stream()
                                 .map(each -> "[" + each.firstIndex() + ", " + each.lastIndex() + "]")
                                 .toList()));
-        Entries.assertHolds(log, model.firstIndex(), model.entries());
+        TestEntries.assertHolds(log, model.firstIndex(), model.entries());
         assertThat(failures).isEmpty();
     }
 
@@ -241,7 +241,7 @@ final class LogMachine {
     void assertConfigurationsSurvive() {
         restartProcess(true);
         ConfigurationManager configurations = new ConfigurationManager();
-        assertThat(log.init(Entries.engineOptions(configurations))).isTrue();
+        assertThat(log.init(TestEntries.engineOptions(configurations))).isTrue();
         List<LogEntry> expected = model.entries().stream()
                 .filter(entry -> entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION)
                 .toList();

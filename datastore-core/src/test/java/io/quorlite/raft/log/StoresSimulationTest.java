@@ -57,23 +57,26 @@ class StoresSimulationTest {
     private static final Map<String, UnaryOperator<Disk>> MUTANTS = new LinkedHashMap<>();
 
     static {
-        MUTANTS.put("the vote store does not sync", disk -> new DeafDisk(disk, (call, path) -> path.endsWith("vote")));
+        MUTANTS.put(
+                "the vote store does not sync",
+                disk -> new SyncSkippingDisk(disk, (call, path) -> path.endsWith("vote")));
         MUTANTS.put(
                 "the log acknowledges before it syncs",
-                disk -> new DeafDisk(disk, (call, path) -> path.toString().endsWith(".segment")));
+                disk -> new SyncSkippingDisk(
+                        disk, (call, path) -> path.toString().endsWith(".segment")));
         MUTANTS.put(
                 "directories are not synced",
-                disk -> new DeafDisk(disk, (call, path) -> call == DeafDisk.Call.SYNC_DIRECTORY));
+                disk -> new SyncSkippingDisk(disk, (call, path) -> call == SyncSkippingDisk.Call.SYNC_DIRECTORY));
         MUTANTS.put(
                 "the announcement of a truncation is not synced",
-                disk -> new DeafDisk(
+                disk -> new SyncSkippingDisk(
                         disk,
-                        (call, path) -> call == DeafDisk.Call.FORCE
+                        (call, path) -> call == SyncSkippingDisk.Call.FORCE
                                 && path.startsWith("log")
                                 && !path.toString().endsWith(".segment")));
         MUTANTS.put("every eighth sync is left out", disk -> {
             int[] calls = new int[1];
-            return new DeafDisk(disk, (call, path) -> ++calls[0] % 8 == 0);
+            return new SyncSkippingDisk(disk, (call, path) -> ++calls[0] % 8 == 0);
         });
     }
 

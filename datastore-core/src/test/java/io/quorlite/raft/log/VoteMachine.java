@@ -23,9 +23,9 @@ final class VoteMachine {
     private final Disk seen;
     private final List<Throwable> failures = new ArrayList<>();
     /** The acknowledged vote of each term. */
-    private final Map<Long, PeerId> told = new HashMap<>();
+    private final Map<Long, PeerId> acknowledgedVotes = new HashMap<>();
 
-    private long toldTerm;
+    private long acknowledgedTerm;
     private VoteStore votes;
 
     VoteMachine(UnaryOperator<Disk> harm) {
@@ -48,11 +48,11 @@ final class VoteMachine {
         PeerId candidate = CANDIDATES.get(random.nextInt(CANDIDATES.size()));
         boolean free = term > votes.getTerm() || votes.getVotedFor().isEmpty();
         if (term > 0 && free && votes.setTermAndVotedFor(term, candidate)) {
-            PeerId before = told.putIfAbsent(term, candidate);
+            PeerId before = acknowledgedVotes.putIfAbsent(term, candidate);
             assertThat(before == null || before.equals(candidate))
                     .as("votes twice in term %d: for %s and %s", term, before, candidate)
                     .isTrue();
-            toldTerm = Math.max(toldTerm, term);
+            acknowledgedTerm = Math.max(acknowledgedTerm, term);
         }
         if (losePower) {
             losePower(random);
@@ -77,8 +77,8 @@ final class VoteMachine {
     }
 
     private void assertRemembers() {
-        assertThat(votes.getTerm()).as("term, once told").isGreaterThanOrEqualTo(toldTerm);
-        PeerId before = told.get(votes.getTerm());
+        assertThat(votes.getTerm()).as("term, once told").isGreaterThanOrEqualTo(acknowledgedTerm);
+        PeerId before = acknowledgedVotes.get(votes.getTerm());
         if (before != null) {
             assertThat(votes.getVotedFor())
                     .as("vote in term %d", votes.getTerm())

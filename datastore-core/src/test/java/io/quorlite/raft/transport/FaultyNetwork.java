@@ -30,7 +30,7 @@ public final class FaultyNetwork implements AutoCloseable {
     });
     private final Random random;
     private final Set<Link> cut = new HashSet<>();
-    private double troubled;
+    private double faultRate;
     private int lostKind = -1;
 
     public FaultyNetwork(long seed) {
@@ -38,8 +38,8 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     /** Makes the given fraction of all messages lost, delayed or duplicated. */
-    public synchronized void trouble(double share) {
-        troubled = share;
+    public synchronized void setFaultRate(double share) {
+        faultRate = share;
     }
 
     /** Drops all messages from {@code from} to {@code to}. The opposite direction is unaffected. */
@@ -59,7 +59,7 @@ public final class FaultyNetwork implements AutoCloseable {
 
     public synchronized void heal() {
         cut.clear();
-        troubled = 0;
+        faultRate = 0;
     }
 
     synchronized Fate fateOfRequest(long from, long to, int kind) {
@@ -74,7 +74,7 @@ public final class FaultyNetwork implements AutoCloseable {
         if (cut.contains(new Link(from, to))) {
             return Fate.IS_LOST;
         }
-        if (random.nextDouble() >= troubled) {
+        if (random.nextDouble() >= faultRate) {
             return Fate.PASSES;
         }
         return Fate.values()[1 + random.nextInt(3)];

@@ -26,7 +26,7 @@ class PeerHandshakeTest {
     private static final long ONE = 0x11;
     private static final long TWO = 0x22;
     private static final long THREE = 0x33;
-    private static final int ECHO = PeerKinds.ASK_LEADER;
+    private static final int ECHO = PeerKinds.LEADER_REQUEST;
 
     private final TransportCluster cluster = new TransportCluster();
     private final LogLines log = new LogLines();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.tls.CertificateCheck;
-import io.quorlite.tls.TestAuthority;
+import io.quorlite.tls.TestCa;
 import io.quorlite.tls.TlsIdentity;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -33,19 +33,19 @@ import org.junit.jupiter.api.Timeout;
 class PeerTlsTest {
     private static final long ONE = 0x11;
     private static final long TWO = 0x22;
-    private static final int ECHO = PeerKinds.ASK_LEADER;
+    private static final int ECHO = PeerKinds.LEADER_REQUEST;
     private static final Duration DAY = Duration.ofDays(1);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final TransportCluster cluster = new TransportCluster();
     private final LogLines log = new LogLines();
     private final Set<BigInteger> revoked = ConcurrentHashMap.newKeySet();
-    private final TestAuthority ours;
-    private final TestAuthority theirs;
+    private final TestCa ours;
+    private final TestCa theirs;
 
     PeerTlsTest() throws Exception {
-        ours = new TestAuthority("ours");
-        theirs = new TestAuthority("theirs");
+        ours = new TestCa("ours");
+        theirs = new TestCa("theirs");
     }
 
     @AfterEach
@@ -61,7 +61,7 @@ class PeerTlsTest {
                 return "certificate " + certificate.getSerialNumber() + " is revoked";
             }
             String subject = certificate.getSubjectX500Principal().getName();
-            return subject.equals(TestAuthority.subject(memberId)) ? null : "it is the certificate of " + subject;
+            return subject.equals(TestCa.subject(memberId)) ? null : "it is the certificate of " + subject;
         };
     }
 
@@ -94,7 +94,7 @@ class PeerTlsTest {
 
     @Test
     void refusesAMemberWithoutACertificate() throws Exception {
-        assertNeverConnects(ours.identity(new TestAuthority.Holder(null)), "TLS: ");
+        assertNeverConnects(ours.identity(new TestCa.Holder(null)), "TLS: ");
     }
 
     @Test
@@ -121,7 +121,7 @@ class PeerTlsTest {
 
     @Test
     void refusesARevokedCertificate() throws Exception {
-        TestAuthority.Pair pair = ours.issue(ONE);
+        TestCa.Pair pair = ours.issue(ONE);
         revoked.add(pair.certificate().getSerialNumber());
         assertNeverConnects(ours.identity(pair), "is revoked");
     }
@@ -166,15 +166,15 @@ class PeerTlsTest {
     @Test
     void revocationClosesEstablishedConnection() throws Exception {
         PeerTransport two = startTwo();
-        TestAuthority.Pair pair = ours.issue(ONE);
-        TestAuthority.Holder holder = new TestAuthority.Holder(pair);
+        TestCa.Pair pair = ours.issue(ONE);
+        TestCa.Holder holder = new TestCa.Holder(pair);
         PeerTransport one = cluster.start(ONE, tls(ours.identity(holder)));
         one.keepConnected(List.of(TWO));
         Await.until("connected", () -> one.isConnected(TWO));
 
         revoked.add(pair.certificate().getSerialNumber());
 
-        Await.until("closed", () -> !one.isConnected(TWO) && !two.isPresent(ONE));
+        Await.until("closed", () -> !one.isConnected(TWO) && !two.hasInboundConnection(ONE));
         assertThat(log.containing("is closing its connection to m0000000000000011: certificate"))
                 .hasSize(1);
 
@@ -185,11 +185,11 @@ class PeerTlsTest {
     @Test
     void rotatedCertificateAppliesOnlyToNewConnections() throws Exception {
         PeerTransport two = startTwo();
-        TestAuthority.Pair first = ours.issue(ONE);
-        TestAuthority.Holder holder = new TestAuthority.Holder(first);
+        TestCa.Pair first = ours.issue(ONE);
+        TestCa.Holder holder = new TestCa.Holder(first);
         PeerTransport one = cluster.start(ONE, tls(ours.identity(holder)));
         one.keepConnected(List.of(TWO));
-        Await.until("connected", () -> one.isConnected(TWO) && two.isPresent(ONE));
+        Await.until("connected", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
 
         holder.hold(ours.issue(ONE));
         Thread.sleep(300); // time for several certificate checks
@@ -199,7 +199,7 @@ class PeerTlsTest {
 
         two.disconnectInbound(ONE, "for the test");
         Await.until("disconnected", () -> !log.containing("lost its connection").isEmpty());
-        Await.until("connected again", () -> one.isConnected(TWO) && two.isPresent(ONE));
+        Await.until("connected again", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
         revoked.add(first.certificate().getSerialNumber());
         Thread.sleep(300); // no connection uses the revoked certificate any more
         assertThat(log.containing("is revoked")).isEmpty();

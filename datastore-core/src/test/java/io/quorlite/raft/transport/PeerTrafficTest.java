@@ -37,11 +37,11 @@ class PeerTrafficTest {
     @Test
     void countsRequestAndResponseBytesOnBothSides() throws Exception {
         PeerTransport two = start(TWO);
-        two.handle(PeerKinds.ASK_LEADER, (from, payload, reply) -> reply.send(payload));
+        two.handle(PeerKinds.LEADER_REQUEST, (from, payload, reply) -> reply.send(payload));
         PeerTransport one = start(ONE);
         TransportCluster.connect(one, TWO);
 
-        one.call(TWO, PeerKinds.ASK_LEADER, new byte[PAYLOAD_BYTES], Duration.ofSeconds(60))
+        one.call(TWO, PeerKinds.LEADER_REQUEST, new byte[PAYLOAD_BYTES], Duration.ofSeconds(60))
                 .get();
 
         for (PeerTransport end : List.of(one, two)) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class PeerTransportTest {
     private static final long ONE = 0x11;
     private static final long TWO = 0x22;
-    private static final int ECHO = PeerKinds.ASK_LEADER;
+    private static final int ECHO = PeerKinds.LEADER_REQUEST;
     private static final int MUTE = PeerKinds.SNAPSHOT_FIRST;
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -329,12 +329,12 @@ class PeerTransportTest {
         PeerTransport two = cluster.start(TWO);
         two.addListener(new PeerListener() {
             @Override
-            public void arrived(long memberId) {
+            public void inboundConnected(long memberId) {
                 events.add("arrived " + memberId);
             }
 
             @Override
-            public void departed(long memberId) {
+            public void inboundDisconnected(long memberId) {
                 events.add("departed " + memberId);
             }
         });
@@ -359,14 +359,14 @@ class PeerTransportTest {
     void replacesUnresponsiveConnection() throws Exception {
         PeerTransport two = cluster.start(TWO);
         two.handle(ECHO, PeerTransportTest::echo);
-        try (SilentProxy proxy = new SilentProxy(two.boundAddress())) {
+        try (BlackHoleProxy proxy = new BlackHoleProxy(two.boundAddress())) {
             PeerTransport one = cluster.start(ONE, builder -> builder.silenceTimeoutMillis(400));
             cluster.book.put(TWO, proxy.address());
             one.keepConnected(List.of(TWO));
             Await.until("connected", () -> one.isConnected(TWO));
             int connectionsBefore = proxy.connections();
 
-            proxy.silenceThoseThatStand();
+            proxy.blackHoleExistingConnections();
             PeerUnavailableException failure = failureOf(one.call(TWO, ECHO, new byte[1], LONG));
 
             assertThat(failure.reason()).isEqualTo(Reason.CONNECTION_LOST);
@@ -379,14 +379,14 @@ class PeerTransportTest {
     @Test
     void replacesUnresponsiveIdleConnection() throws Exception {
         PeerTransport two = cluster.start(TWO);
-        try (SilentProxy proxy = new SilentProxy(two.boundAddress());
+        try (BlackHoleProxy proxy = new BlackHoleProxy(two.boundAddress());
                 LogLines log = new LogLines()) {
             PeerTransport one = cluster.start(ONE, builder -> builder.silenceTimeoutMillis(200));
             cluster.book.put(TWO, proxy.address());
             one.keepConnected(List.of(TWO));
             Await.until("connected", () -> one.isConnected(TWO));
 
-            proxy.silenceThoseThatStand();
+            proxy.blackHoleExistingConnections();
 
             Await.until(
                     "noticed",

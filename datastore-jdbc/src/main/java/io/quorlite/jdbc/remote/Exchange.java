@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
     private static final long PAUSE_MILLIS = 50;
 
-    private final Carrier carrier;
+    private final SqlTransport transport;
     private final long session;
     private final long number;
     private final long deadlineNanos;
@@ -22,7 +22,7 @@ final class Exchange {
 
     private boolean mayHaveArrived;
     private byte[] answer = {};
-    private int have;
+    private int receivedBytes;
     private boolean failing;
     private long failingSinceNanos;
     private boolean interrupted;
@@ -32,8 +32,8 @@ final class Exchange {
      *
      * @param timeoutMillis how long to wait for the response; 0 for no limit
      */
-    Exchange(Carrier carrier, long session, long number, int timeoutMillis) {
-        this.carrier = carrier;
+    Exchange(SqlTransport transport, long session, long number, int timeoutMillis) {
+        this.transport = transport;
         this.session = session;
         this.number = number;
         this.hasDeadline = timeoutMillis > 0;
@@ -44,11 +44,11 @@ final class Exchange {
      * Sends {@code call} and returns its response. Returns null if the host does not know the session, in which case
      * the call had no effect.
      *
-     * @throws CarrierException if the response cannot be obtained
+     * @throws SqlTransportException if the response cannot be obtained
      * @throws SessionException if the host rejected the call without running it
      * @throws MalformedMessageException if a reply is malformed
      */
-    byte @Nullable [] run(byte[] call) throws CarrierException, SessionException {
+    byte @Nullable [] run(byte[] call) throws SqlTransportException, SessionException {
         byte[] message = call;
         try {
             while (true) {
@@ -62,7 +62,9 @@ final class Exchange {
                     }
                     mayHaveArrived = true;
                 }
-                message = mayHaveArrived ? Ask.more(session, number, carrier.waitMillis(), have) : call;
+                message = mayHaveArrived
+                        ? RemoteRequest.more(session, number, transport.waitMillis(), receivedBytes)
+                        : call;
             }
         } finally {
             if (interrupted) {
@@ -72,20 +74,20 @@ final class Exchange {
     }
 
     /** Sends a message and waits for its reply. Returns null if either was lost and the caller should retry. */
-    private @Nullable Reply reply(byte[] message) throws CarrierException {
+    private @Nullable Reply reply(byte[] message) throws SqlTransportException {
         try {
-            Reply reply = Reply.decode(await(carrier.ask(message)));
+            Reply reply = Reply.decode(await(transport.send(message)));
             failing = false;
             return reply;
-        } catch (CarrierException e) {
+        } catch (SqlTransportException e) {
             mayHaveArrived |= e.mayHaveArrived();
             long now = System.nanoTime();
             failingSinceNanos = failing ? failingSinceNanos : now;
             failing = true;
             boolean over = hasDeadline && now - deadlineNanos >= 0
-                    || now - failingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(carrier.patienceMillis());
+                    || now - failingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(transport.retryMillis());
             if (over) {
-                throw new CarrierException(mayHaveArrived, e.getMessage());
+                throw new SqlTransportException(mayHaveArrived, e.getMessage());
             }
             pause();
             return null;
@@ -93,7 +95,7 @@ final class Exchange {
     }
 
     /** Processes a reply, and returns whether the response is now complete. */
-    private boolean isLast(Reply reply) throws CarrierException, SessionException {
+    private boolean isLast(Reply reply) throws SqlTransportException, SessionException {
         SessionException refusal = reply.refusal();
         if (refusal != null && !mayHaveArrived) {
             throw refusal;
@@ -102,28 +104,29 @@ final class Exchange {
             case RUNNING -> false;
             case ANSWER -> {
                 add(reply.part(), reply.length());
-                yield have == answer.length;
+                yield receivedBytes == answer.length;
             }
-            case NEVER_CAME -> throw new CarrierException(false, "the request did not reach the server");
-            case NO_SESSION -> throw new CarrierException(true, "the session ended before the response was received");
-            case GONE, REFUSED -> throw new CarrierException(true, "the response was lost");
+            case NEVER_CAME -> throw new SqlTransportException(false, "the request did not reach the server");
+            case NO_SESSION ->
+                throw new SqlTransportException(true, "the session ended before the response was received");
+            case GONE, REFUSED -> throw new SqlTransportException(true, "the response was lost");
         };
     }
 
     private void add(byte[] part, int length) {
-        if (have == 0) {
+        if (receivedBytes == 0) {
             answer = part.length == length ? part : new byte[length];
         }
-        if (length != answer.length || part.length == 0 || part.length > length - have) {
+        if (length != answer.length || part.length == 0 || part.length > length - receivedBytes) {
             throw new MalformedMessageException("the chunks of a response have inconsistent lengths");
         }
         if (part != answer) {
-            System.arraycopy(part, 0, answer, have, part.length);
+            System.arraycopy(part, 0, answer, receivedBytes, part.length);
         }
-        have += part.length;
+        receivedBytes += part.length;
     }
 
-    private byte[] await(CompletableFuture<byte[]> reply) throws CarrierException {
+    private byte[] await(CompletableFuture<byte[]> reply) throws SqlTransportException {
         while (true) {
             try {
                 return hasDeadline
@@ -131,13 +134,13 @@ final class Exchange {
                         : reply.get();
             } catch (InterruptedException e) {
                 interrupted = true;
-                var unused = carrier.ask(Ask.cancel(session, number));
+                var unused = transport.send(RemoteRequest.cancel(session, number));
             } catch (TimeoutException e) {
-                throw new CarrierException(true, "timed out waiting for the database to respond");
+                throw new SqlTransportException(true, "timed out waiting for the database to respond");
             } catch (ExecutionException e) {
-                throw e.getCause() instanceof CarrierException lost
+                throw e.getCause() instanceof SqlTransportException lost
                         ? lost
-                        : new CarrierException(true, String.valueOf(e.getCause()));
+                        : new SqlTransportException(true, String.valueOf(e.getCause()));
             }
         }
     }

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 /** The sessions of one client of a {@link SessionHost}, by session id. Thread-safe and non-blocking. */
 public final class HostedClient implements AutoCloseable {
     /** The number of closed session ids that are remembered, so that a delayed message does not reopen its session. */
-    private static final int OVER_MAX = 1_000;
+    private static final int CLOSED_IDS_MAX = 1_000;
 
     private final SessionHost host;
     private final Map<Long, HostedSession> sessions = new ConcurrentHashMap<>();
-    private final Set<Long> over = Collections.newSetFromMap(
+    private final Set<Long> closedIds = Collections.newSetFromMap(
             new LinkedHashMap<>() { // guarded by itself
                 private static final long serialVersionUID = 1;
 
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<Long, Boolean> eldest) {
-                    return size() > OVER_MAX;
+                    return size() > CLOSED_IDS_MAX;
                 }
             });
     private volatile boolean closed;
@@ -36,13 +36,14 @@ public final class HostedClient implements AutoCloseable {
      * Handles a message and returns the reply. The future never fails, and completes on a thread that must not be
      * blocked.
      */
-    public CompletableFuture<byte[]> answer(byte[] message) {
+    public CompletableFuture<byte[]> handle(byte[] message) {
         try {
-            Ask ask = Ask.decode(message);
-            if (ask.kind() == Ask.Kind.CLOSE) {
+            RemoteRequest ask = RemoteRequest.decode(message);
+            if (ask.kind() == RemoteRequest.Kind.CLOSE) {
                 return close(ask.session());
             }
-            HostedSession session = ask.kind() == Ask.Kind.CALL && ask.number() == 1 ? open(ask) : find(ask.session());
+            HostedSession session =
+                    ask.kind() == RemoteRequest.Kind.CALL && ask.number() == 1 ? open(ask) : find(ask.session());
             if (session == null) {
                 return reply(Reply.Kind.NO_SESSION);
             }
@@ -71,7 +72,7 @@ public final class HostedClient implements AutoCloseable {
      * Reserves memory for a part of a message that is still arriving. Returns false if the host's memory limit is
      * reached.
      */
-    public boolean holds(int bytes) {
+    public boolean tryReserve(int bytes) {
         if (host.isFull()) {
             return false;
         }
@@ -79,8 +80,8 @@ public final class HostedClient implements AutoCloseable {
         return true;
     }
 
-    /** Releases memory reserved by {@link #holds}. */
-    public void letGo(int bytes) {
+    /** Releases memory reserved by {@link #tryReserve}. */
+    public void release(int bytes) {
         host.hold(-bytes);
     }
 
@@ -93,8 +94,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     private CompletableFuture<byte[]> close(long id) {
-        synchronized (over) {
-            over.add(id);
+        synchronized (closedIds) {
+            closedIds.add(id);
         }
         HostedSession session = find(id);
         if (session != null) {
@@ -107,10 +108,10 @@ public final class HostedClient implements AutoCloseable {
      * Returns the session for a first call, creating it if necessary. Returns null if the call arrived after its
      * session was closed.
      */
-    private @Nullable HostedSession open(Ask ask) throws SessionException {
+    private @Nullable HostedSession open(RemoteRequest ask) throws SessionException {
         HostedSession known = find(ask.session());
-        synchronized (over) {
-            if (known != null || over.contains(ask.session())) {
+        synchronized (closedIds) {
+            if (known != null || closedIds.contains(ask.session())) {
                 return known;
             }
         }
@@ -131,7 +132,7 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /** Closes the sessions that have received no message since {@code sinceNanos}. */
-    void look(long sinceNanos) {
+    void closeIdle(long sinceNanos) {
         sessions.forEach((id, session) -> {
             if (session.isIdleSince(sinceNanos)) {
                 end(id, session);
@@ -144,6 +145,6 @@ public final class HostedClient implements AutoCloseable {
     public void close() {
         closed = true;
         sessions.forEach(this::end);
-        host.gone(this);
+        host.remove(this);
     }
 }

@@ -33,7 +33,7 @@ final class HostedSession {
     private static final long CANCEL_AGAIN_MILLIS = 10;
 
     /** The maximum number of cursors that are queued to be closed. */
-    private static final int UNWANTED_MAX = 100;
+    private static final int CURSORS_TO_CLOSE_MAX = 100;
 
     private static final byte[] NOT_YET = new byte[0];
 
@@ -42,16 +42,16 @@ final class HostedSession {
     private final boolean create;
     private volatile @Nullable Session session; // written by the thread that runs a call
     private volatile boolean committing; // written by the thread that runs a call
-    private final Object using = new Object(); // lock order: before this object's own lock
+    private final Object sessionLock = new Object(); // lock order: before this object's own lock
 
     // guarded by this:
     private long last;
     private boolean running;
-    private @Nullable CompletableFuture<byte[]> answer; // the response to the last call
+    private @Nullable CompletableFuture<byte[]> response; // the response to the last call
     private long heldBytes;
     private boolean cancelling;
     private long cancelled; // a call that was cancelled before it arrived
-    private final List<Long> unwanted = new ArrayList<>();
+    private final List<Long> cursorsToClose = new ArrayList<>();
     private boolean closed;
     private long usedNanos;
 
@@ -63,7 +63,7 @@ final class HostedSession {
     }
 
     /** Starts a call unless it is a duplicate, and returns the reply to it. */
-    CompletableFuture<byte[]> call(Ask ask, int bytes) throws SessionException {
+    CompletableFuture<byte[]> call(RemoteRequest ask, int bytes) throws SessionException {
         synchronized (this) {
             if (closed) {
                 return HostedClient.reply(Reply.Kind.NO_SESSION);
@@ -76,7 +76,7 @@ final class HostedSession {
     }
 
     /** Starts a call on a session thread. The caller must hold this object's lock. */
-    private void begin(Ask ask, int bytes) throws SessionException {
+    private void begin(RemoteRequest ask, int bytes) throws SessionException {
         if (running) {
             throw new SessionException(Condition.OTHER, "the session is still running the previous request");
         }
@@ -95,7 +95,7 @@ final class HostedSession {
         hold(bytes);
         running = true;
         last = ask.number();
-        answer = done;
+        response = done;
         if (cancelled == last) {
             beginCancelling(last);
         }
@@ -115,12 +115,12 @@ final class HostedSession {
         if (number > last) {
             if (!running) {
                 last = number; // so that the call is not run if it arrives later
-                answer = null;
+                response = null;
                 hold(0);
             }
             return HostedClient.reply(Reply.Kind.NEVER_CAME);
         }
-        CompletableFuture<byte[]> asked = answer;
+        CompletableFuture<byte[]> asked = response;
         if (number < last || asked == null) {
             return HostedClient.reply(Reply.Kind.GONE);
         }
@@ -135,7 +135,7 @@ final class HostedSession {
         synchronized (this) {
             boolean told = whole.length - have <= Reply.PART_BYTES;
             if (told && whole.length > KEPT_BYTES_MAX && number == last) {
-                answer = null;
+                response = null;
                 hold(0);
             }
         }
@@ -144,8 +144,8 @@ final class HostedSession {
 
     private void run(MessageReader call, CompletableFuture<byte[]> done) {
         byte[] told;
-        synchronized (using) {
-            told = carriedOut(call);
+        synchronized (sessionLock) {
+            told = responseTo(call);
         }
         boolean over;
         synchronized (this) {
@@ -161,10 +161,10 @@ final class HostedSession {
         done.complete(told);
     }
 
-    private byte[] carriedOut(MessageReader message) {
+    private byte[] responseTo(MessageReader message) {
         try {
             MessageWriter out = new MessageWriter(ANSWER_BYTES_MAX).octet(0);
-            carryOut(SessionCall.decode(message), out);
+            execute(SessionCall.decode(message), out);
             return finished(out, 0);
         } catch (SessionException e) {
             return failed(e);
@@ -179,17 +179,17 @@ final class HostedSession {
 
     private byte[] failed(SessionException failure) {
         MessageWriter out = new MessageWriter(Integer.MAX_VALUE - Long.BYTES).octet(0);
-        SessionAnswer.write(out, failure);
-        return finished(out, SessionAnswer.FAILED);
+        SessionResponse.write(out, failure);
+        return finished(out, SessionResponse.FAILED);
     }
 
     private byte[] finished(MessageWriter out, int flags) {
         Session open = session;
-        out.replaceOctet(0, flags | (open != null && open.inTransaction() ? SessionAnswer.IN_TRANSACTION : 0));
+        out.replaceOctet(0, flags | (open != null && open.inTransaction() ? SessionResponse.IN_TRANSACTION : 0));
         return out.toBytes();
     }
 
-    private void carryOut(SessionCall call, MessageWriter out) throws SessionException {
+    private void execute(SessionCall call, MessageWriter out) throws SessionException {
         Session known = session;
         Session open = known == null ? open() : known;
         session = open;
@@ -200,10 +200,10 @@ final class HostedSession {
         boolean inTransaction = open.inTransaction();
         committing = call.step() instanceof Commit;
         try {
-            carryOut(open, call.step(), out);
+            execute(open, call.step(), out);
         } catch (TooLongException e) {
-            boolean kept =
-                    call.step() instanceof Execute execute && Effect.mayLast(execute.request(), inTransaction, false);
+            boolean kept = call.step() instanceof Execute execute
+                    && RequestEffects.mayCommit(execute.request(), inTransaction, false);
             throw new SessionException(
                     kept ? Condition.OUTCOME_UNKNOWN : Condition.TOO_LARGE,
                     "the response exceeds the limit of " + ANSWER_BYTES_MAX + " bytes; fetch fewer rows at a time");
@@ -218,13 +218,13 @@ final class HostedSession {
         }
     }
 
-    private static void carryOut(Session open, Step step, MessageWriter out) throws SessionException {
+    private static void execute(Session open, Step step, MessageWriter out) throws SessionException {
         if (step instanceof Execute execute) {
-            SessionAnswer.write(out, open.execute(execute.request()));
+            SessionResponse.write(out, open.execute(execute.request()));
         } else if (step instanceof Describe describe) {
-            SessionAnswer.write(out, open.describe(describe.sql()));
+            SessionResponse.write(out, open.describe(describe.sql()));
         } else if (step instanceof Fetch fetch) {
-            SessionAnswer.write(out, open.fetch(fetch.cursor(), fetch.rows()));
+            SessionResponse.write(out, open.fetch(fetch.cursor(), fetch.rows()));
         } else if (step instanceof Probe probe) {
             out.octet(open.answers(probe.timeoutMillis()) ? 1 : 0);
         } else if (step instanceof Commit) {
@@ -239,25 +239,25 @@ final class HostedSession {
      * because the next call repeats the request.
      */
     synchronized void discard(long cursor) {
-        if (running || closed || unwanted.size() >= UNWANTED_MAX) {
+        if (running || closed || cursorsToClose.size() >= CURSORS_TO_CLOSE_MAX) {
             return;
         }
-        unwanted.add(cursor);
-        if (unwanted.size() == 1) {
+        cursorsToClose.add(cursor);
+        if (cursorsToClose.size() == 1) {
             try {
-                host.threads().execute(this::endUnwanted);
+                host.threads().execute(this::closeCursors);
             } catch (RejectedExecutionException e) {
-                unwanted.clear();
+                cursorsToClose.clear();
             }
         }
     }
 
-    private void endUnwanted() {
-        synchronized (using) {
+    private void closeCursors() {
+        synchronized (sessionLock) {
             List<Long> cursors;
             synchronized (this) {
-                cursors = List.copyOf(unwanted);
-                unwanted.clear();
+                cursors = List.copyOf(cursorsToClose);
+                cursorsToClose.clear();
             }
             Session open = session;
             if (open != null) {
@@ -287,7 +287,7 @@ final class HostedSession {
 
     private void cancelUntilOver(long number) {
         try {
-            while (interrupts(number)) {
+            while (cancelIfRunning(number)) {
                 TimeUnit.MILLISECONDS.sleep(CANCEL_AGAIN_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -299,7 +299,7 @@ final class HostedSession {
      * Cancels the call if it is still running, and returns whether it is. The lock ensures that a later call is not hit
      * instead.
      */
-    private synchronized boolean interrupts(long number) {
+    private synchronized boolean cancelIfRunning(long number) {
         Session open = session;
         if (running && last == number && open != null) {
             open.cancel();
@@ -329,7 +329,7 @@ final class HostedSession {
                     cancel(last);
                 }
             } else {
-                answer = null;
+                response = null;
                 hold(0);
             }
         }

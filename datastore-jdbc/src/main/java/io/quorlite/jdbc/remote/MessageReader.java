@@ -16,19 +16,19 @@ final class MessageReader {
         this.bytes = bytes;
     }
 
-    int left() {
+    int remaining() {
         return bytes.length - at;
     }
 
     private void require(long count) {
-        if (count < 0 || count > left()) {
+        if (count < 0 || count > remaining()) {
             throw new MalformedMessageException("the SQL protocol message is truncated");
         }
     }
 
     /** Returns the next byte without consuming it, or 0 at the end. */
-    int next() {
-        return left() == 0 ? 0 : bytes[at] & 0xff;
+    int peek() {
+        return remaining() == 0 ? 0 : bytes[at] & 0xff;
     }
 
     int octet() {
@@ -74,7 +74,7 @@ final class MessageReader {
 
     /** Reads all remaining bytes. */
     byte[] rest() {
-        return raw(left());
+        return raw(remaining());
     }
 
     private byte[] raw(int count) {

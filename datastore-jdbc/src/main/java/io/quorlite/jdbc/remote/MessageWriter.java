@@ -27,7 +27,7 @@ final class MessageWriter {
         this.bytesMax = bytesMax;
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (more > bytesMax - length) {
             throw new TooLongException(bytesMax);
         }
@@ -37,7 +37,7 @@ final class MessageWriter {
     }
 
     MessageWriter octet(int value) {
-        room(1);
+        ensureCapacity(1);
         bytes[length++] = (byte) value;
         return this;
     }
@@ -48,7 +48,7 @@ final class MessageWriter {
     }
 
     MessageWriter fixed(long value) {
-        room(Long.BYTES);
+        ensureCapacity(Long.BYTES);
         for (int shift = 56; shift >= 0; shift -= 8) {
             bytes[length++] = (byte) (value >>> shift);
         }
@@ -66,7 +66,7 @@ final class MessageWriter {
     }
 
     MessageWriter raw(byte[] source, int from, int count) {
-        room(count);
+        ensureCapacity(count);
         System.arraycopy(source, from, bytes, length, count);
         length += count;
         return this;

@@ -40,46 +40,46 @@ public final class RemoteSession implements Session {
      * The time added to the network timeout for a statement with its own timeout, so that the host's timeout error can
      * arrive first.
      */
-    private static final int LAST_WORD_MILLIS = 1_000;
+    private static final int TIMEOUT_GRACE_MILLIS = 1_000;
 
-    private final Carrier carrier;
+    private final SqlTransport transport;
     private final String database;
     private final boolean create;
     private final List<Long> discarded = new ArrayList<>();
-    private final HostMemory memory = new HostMemory();
+    private final LastWriteTracker memory = new LastWriteTracker();
     private volatile long id = newId();
     private long calls;
     /** The offset added to the host's cursor ids, which restart whenever the session is reopened. */
-    private long cursorsBefore;
+    private long cursorOffset;
 
     private long lastCursor;
     /** A pending {@code BEGIN}, which is sent with the next call; null if there is none. */
-    private @Nullable Transaction begun;
+    private @Nullable Transaction pendingBegin;
     /** Whether the open transaction may have written. */
     private boolean changed;
     /** Whether the open transaction was started by {@link #begin}. */
-    private boolean declared;
+    private boolean begunExplicitly;
 
     /**
      * Whether the session may have moved to another host, which may not yet have applied what the session wrote or
      * read.
      */
-    private boolean elsewhere;
+    private boolean hostMayHaveChanged;
 
     private volatile @Nullable Running running;
     private volatile boolean inTransaction;
     private volatile boolean closed;
-    private volatile int patienceMillis;
+    private volatile int networkTimeoutMillis;
     private volatile boolean gaveUp;
 
     /**
      * Creates a session without contacting the host.
      *
-     * @param carrier the transport, which is closed with the session
+     * @param transport the transport, which is closed with the session
      * @param create whether to create the database if it does not exist
      */
-    public RemoteSession(Carrier carrier, String database, boolean create) {
-        this.carrier = carrier;
+    public RemoteSession(SqlTransport transport, String database, boolean create) {
+        this.transport = transport;
         this.database = database;
         this.create = create;
     }
@@ -97,41 +97,42 @@ public final class RemoteSession implements Session {
         if (closed) {
             throw new SessionException(Condition.CLOSED, "the session is closed");
         }
-        int patience = patienceMillis(step);
+        int patience = networkTimeoutMillis(step);
         boolean impatient = patience != 0 && (timeoutMillis == 0 || patience < timeoutMillis);
         long sinceNanos = System.nanoTime();
         try {
             MessageReader answer = answer(step, impatient ? patience : timeoutMillis);
             remember(step);
-            begun = null;
+            pendingBegin = null;
             discarded.clear();
             int flags = answer.octet();
-            inTransaction = (flags & SessionAnswer.IN_TRANSACTION) != 0;
+            inTransaction = (flags & SessionResponse.IN_TRANSACTION) != 0;
             changed &= inTransaction;
-            declared &= inTransaction;
-            if ((flags & SessionAnswer.FAILED) != 0) {
-                throw SessionAnswer.failure(answer);
+            begunExplicitly &= inTransaction;
+            if ((flags & SessionResponse.FAILED) != 0) {
+                throw SessionResponse.failure(answer);
             }
             return given.apply(answer);
-        } catch (CarrierException e) {
+        } catch (SqlTransportException e) {
             boolean late = impatient && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(patience);
-            throw late || carrier.isClosed() ? givenUp(step, e) : lost(step, e);
+            throw late || transport.isClosed() ? closeAfter(step, e) : lost(step, e);
         } catch (MalformedMessageException e) {
-            throw lost(step, new CarrierException(true, "malformed response from the database: " + e.getMessage()));
+            throw lost(
+                    step, new SqlTransportException(true, "malformed response from the database: " + e.getMessage()));
         }
     }
 
-    private int patienceMillis(Step step) {
-        int patience = patienceMillis;
+    private int networkTimeoutMillis(Step step) {
+        int patience = networkTimeoutMillis;
         boolean endsByItself =
                 step instanceof Execute execute && execute.request().timeoutMillis() != 0;
         return patience == 0 || !endsByItself
                 ? patience
-                : (int) Math.min((long) patience + LAST_WORD_MILLIS, Integer.MAX_VALUE);
+                : (int) Math.min((long) patience + TIMEOUT_GRACE_MILLIS, Integer.MAX_VALUE);
     }
 
     private byte[] encoded(Step step) throws SessionException {
-        int bytesMax = carrier.messageBytesMax() - Ask.HEAD_BYTES;
+        int bytesMax = transport.messageBytesMax() - RemoteRequest.HEADER_BYTES;
         try {
             return message(step).encode(bytesMax);
         } catch (TooLongException e) {
@@ -142,17 +143,17 @@ public final class RemoteSession implements Session {
     }
 
     private SessionCall message(Step step) {
-        if (!elsewhere) {
-            return new SessionCall(discarded, begun, step);
+        if (!hostMayHaveChanged) {
+            return new SessionCall(discarded, pendingBegin, step);
         }
         Step there = step instanceof Execute execute
                 ? new Execute(
                         execute.request().in(execute.request().transaction().elsewhere()))
                 : step;
-        return new SessionCall(discarded, begun == null ? null : begun.elsewhere(), there);
+        return new SessionCall(discarded, pendingBegin == null ? null : pendingBegin.elsewhere(), there);
     }
 
-    private MessageReader answer(Step step, int timeoutMillis) throws CarrierException, SessionException {
+    private MessageReader answer(Step step, int timeoutMillis) throws SqlTransportException, SessionException {
         while (true) {
             byte[] call = encoded(step);
             if (step instanceof Execute execute) {
@@ -162,8 +163,8 @@ public final class RemoteSession implements Session {
             running = new Running(id, number);
             byte[] answer;
             try {
-                answer = new Exchange(carrier, id, number, timeoutMillis)
-                        .run(Ask.call(id, number, carrier.waitMillis(), create, database, call));
+                answer = new Exchange(transport, id, number, timeoutMillis)
+                        .run(RemoteRequest.call(id, number, transport.waitMillis(), create, database, call));
             } finally {
                 running = null;
             }
@@ -171,10 +172,10 @@ public final class RemoteSession implements Session {
                 return new MessageReader(answer);
             }
             // The host dropped the session, or is a different member. The call had no effect.
-            if (number == 1 || inTransaction && begun == null) {
-                throw new CarrierException(false, "the server closed the session");
+            if (number == 1 || inTransaction && pendingBegin == null) {
+                throw new SqlTransportException(false, "the server closed the session");
             }
-            renew();
+            reopen();
             if (step instanceof Fetch) {
                 throw cursorEnded();
             }
@@ -187,11 +188,11 @@ public final class RemoteSession implements Session {
                 "the result set is closed: its session was idle for too long, or the leader changed");
     }
 
-    private void renew() {
+    private void reopen() {
         id = newId();
-        elsewhere = true;
+        hostMayHaveChanged = true;
         calls = 0;
-        cursorsBefore = lastCursor;
+        cursorOffset = lastCursor;
         discarded.clear();
         memory.forget();
     }
@@ -208,7 +209,7 @@ public final class RemoteSession implements Session {
         if (page.last()) {
             return page;
         }
-        long cursor = page.cursor() + Long.signum(page.cursor()) * cursorsBefore;
+        long cursor = page.cursor() + Long.signum(page.cursor()) * cursorOffset;
         lastCursor = Math.max(lastCursor, Math.abs(cursor));
         return new Page(page.rows(), cursor);
     }
@@ -218,7 +219,7 @@ public final class RemoteSession implements Session {
      * gives negative numbers to the cursors that it has open on the leader.
      */
     private long atHost(long cursor) {
-        return Math.abs(cursor) <= cursorsBefore ? Page.END : cursor - Long.signum(cursor) * cursorsBefore;
+        return Math.abs(cursor) <= cursorOffset ? Page.END : cursor - Long.signum(cursor) * cursorOffset;
     }
 
     private void remember(Step step) {
@@ -227,15 +228,17 @@ public final class RemoteSession implements Session {
         }
     }
 
-    private SessionException lost(Step step, CarrierException failure) {
+    private SessionException lost(Step step, SqlTransportException failure) {
         boolean open = inTransaction;
         boolean mayLast = failure.mayHaveArrived()
                 && (step instanceof Commit && changed
-                        || step instanceof Execute execute && Effect.mayLast(execute.request(), open, declared));
-        var unused = carrier.ask(Ask.close(id)); // lets the host roll back now instead of at its idle timeout
+                        || step instanceof Execute execute
+                                && RequestEffects.mayCommit(execute.request(), open, begunExplicitly));
+        var unused =
+                transport.send(RemoteRequest.close(id)); // lets the host roll back now instead of at its idle timeout
         remember(step);
-        renew();
-        forget();
+        reopen();
+        clearTransaction();
         if (mayLast) {
             return new SessionException(
                     Condition.OUTCOME_UNKNOWN,
@@ -248,7 +251,7 @@ public final class RemoteSession implements Session {
                 : new SessionException(Condition.UNREACHABLE, failure.getMessage());
     }
 
-    private SessionException givenUp(Step step, CarrierException failure) {
+    private SessionException closeAfter(Step step, SqlTransportException failure) {
         SessionException lost = lost(step, failure);
         gaveUp = true;
         close();
@@ -262,10 +265,10 @@ public final class RemoteSession implements Session {
     }
 
     /** Clears the client's transaction state. */
-    private void forget() {
-        begun = null;
+    private void clearTransaction() {
+        pendingBegin = null;
         changed = false;
-        declared = false;
+        begunExplicitly = false;
         inTransaction = false;
     }
 
@@ -277,17 +280,17 @@ public final class RemoteSession implements Session {
                     "the batch exceeds the limit of " + SessionCall.SETS_MAX
                             + " parameter sets; split it into smaller batches");
         }
-        changed |= Effect.mayChange(request);
-        Transaction first = begun != null ? begun : inTransaction ? null : request.transaction();
-        Results results = call(new Execute(request), 0, SessionAnswer::results);
-        elsewhere = elsewhere && (first == null || !Effect.showsNewest(request, first));
+        changed |= RequestEffects.mayChange(request);
+        Transaction first = pendingBegin != null ? pendingBegin : inTransaction ? null : request.transaction();
+        Results results = call(new Execute(request), 0, SessionResponse::results);
+        hostMayHaveChanged = hostMayHaveChanged && (first == null || !RequestEffects.provesUpToDate(request, first));
         memory.done(request, results);
         return new Results(results.all().stream().map(this::numbered).toList());
     }
 
     @Override
     public Description describe(String sql) throws SessionException {
-        return call(new Describe(sql), 0, SessionAnswer::description);
+        return call(new Describe(sql), 0, SessionResponse::description);
     }
 
     @Override
@@ -296,7 +299,7 @@ public final class RemoteSession implements Session {
         if (hosted == Page.END) {
             throw cursorEnded();
         }
-        return numbered(call(new Fetch(hosted, rows), 0, SessionAnswer::page));
+        return numbered(call(new Fetch(hosted, rows), 0, SessionResponse::page));
     }
 
     /**
@@ -308,7 +311,7 @@ public final class RemoteSession implements Session {
         long hosted = atHost(cursor);
         if (!closed && hosted != Page.END) {
             discarded.add(hosted);
-            var unused = carrier.ask(Ask.discard(id, hosted));
+            var unused = transport.send(RemoteRequest.discard(id, hosted));
         }
     }
 
@@ -321,8 +324,8 @@ public final class RemoteSession implements Session {
         if (inTransaction) {
             throw new SessionException(Condition.SYNTAX, "cannot start a transaction within a transaction");
         }
-        begun = transaction;
-        declared = true;
+        pendingBegin = transaction;
+        begunExplicitly = true;
         inTransaction = true;
     }
 
@@ -337,8 +340,8 @@ public final class RemoteSession implements Session {
     }
 
     private void end(Step end) throws SessionException {
-        if (begun != null || !inTransaction) {
-            forget();
+        if (pendingBegin != null || !inTransaction) {
+            clearTransaction();
         } else {
             call(end, 0, nothing -> true);
         }
@@ -353,7 +356,7 @@ public final class RemoteSession implements Session {
     public void cancel() {
         Running call = running;
         if (call != null) {
-            var unused = carrier.ask(Ask.cancel(call.session(), call.number()));
+            var unused = transport.send(RemoteRequest.cancel(call.session(), call.number()));
         }
     }
 
@@ -368,12 +371,12 @@ public final class RemoteSession implements Session {
 
     @Override
     public void giveUpAfter(int millis) {
-        patienceMillis = millis;
+        networkTimeoutMillis = millis;
     }
 
     @Override
     public boolean gaveUp() {
-        return gaveUp || !closed && carrier.isClosed();
+        return gaveUp || !closed && transport.isClosed();
     }
 
     @Override
@@ -383,7 +386,7 @@ public final class RemoteSession implements Session {
         }
         closed = true;
         inTransaction = false;
-        var unused = carrier.ask(Ask.close(id));
-        carrier.close();
+        var unused = transport.send(RemoteRequest.close(id));
+        transport.close();
     }
 }

@@ -35,14 +35,14 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
 
     static byte[] refused(SessionException why) {
         MessageWriter out = new MessageWriter(Integer.MAX_VALUE - Long.BYTES).octet(Kind.REFUSED.ordinal());
-        SessionAnswer.write(out, why);
+        SessionResponse.write(out, why);
         return out.toBytes();
     }
 
     /** Encodes a reply with the chunk of a response that starts at offset {@code have}. */
     static byte[] answer(byte[] answer, int have) {
         int from = Math.min(have, answer.length);
-        return new MessageWriter(PART_BYTES + Ask.HEAD_BYTES)
+        return new MessageWriter(PART_BYTES + RemoteRequest.HEADER_BYTES)
                 .octet(Kind.ANSWER.ordinal())
                 .number(answer.length)
                 .raw(answer, from, Math.min(PART_BYTES, answer.length - from))
@@ -62,7 +62,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
         }
         return switch (Kind.values()[kind]) {
             case ANSWER -> new Reply(Kind.ANSWER, in.integer(), in.rest(), null);
-            case REFUSED -> new Reply(Kind.REFUSED, 0, NONE, SessionAnswer.failure(in));
+            case REFUSED -> new Reply(Kind.REFUSED, 0, NONE, SessionResponse.failure(in));
             default -> new Reply(Kind.values()[kind], 0, NONE, null);
         };
     }

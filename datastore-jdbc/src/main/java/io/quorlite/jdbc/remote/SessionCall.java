@@ -107,7 +107,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
 
     /** Returns whether the next call executes SQL, and so may need much memory. Does not consume any input. */
     static boolean isExecute(MessageReader in) {
-        return in.next() == EXECUTE;
+        return in.peek() == EXECUTE;
     }
 
     /**

@@ -25,7 +25,7 @@ public final class SessionHost implements AutoCloseable {
      * One thread each for a call, its cancellation and closing cursors, so that none of them can wait for a thread that
      * another one holds.
      */
-    private static final int THREADS_A_SESSION = 3;
+    private static final int THREADS_PER_SESSION = 3;
 
     /**
      * Spare threads for those that have responded but are not back in the pool yet, so that a quick next call is not
@@ -62,7 +62,7 @@ public final class SessionHost implements AutoCloseable {
 
         this.threads = new ThreadPoolExecutor(
                 0,
-                THREADS_A_SESSION * limits.sessionsMax() + THREADS_RETURNING,
+                THREADS_PER_SESSION * limits.sessionsMax() + THREADS_RETURNING,
                 THREAD_IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
@@ -76,7 +76,7 @@ public final class SessionHost implements AutoCloseable {
         return client;
     }
 
-    void gone(HostedClient client) {
+    void remove(HostedClient client) {
         clients.remove(client);
     }
 
@@ -86,9 +86,9 @@ public final class SessionHost implements AutoCloseable {
     }
 
     /** Closes sessions that have exceeded the idle timeout. Should be called periodically. */
-    public void look() {
+    public void closeIdleSessions() {
         clients.forEach(
-                client -> client.look(nanoClock.getAsLong() - limits.idle().toNanos()));
+                client -> client.closeIdle(nanoClock.getAsLong() - limits.idle().toNanos()));
     }
 
     Databases databases() {

@@ -1,6 +1,6 @@
 /**
  * The protocol for remote sessions. {@link io.quorlite.jdbc.remote.RemoteSession} is the client side, {@link
- * io.quorlite.jdbc.remote.SessionHost} is the server side, and a {@link io.quorlite.jdbc.remote.Carrier} is the
+ * io.quorlite.jdbc.remote.SessionHost} is the server side, and a {@link io.quorlite.jdbc.remote.SqlTransport} is the
  * transport between them. In the wire format below, {@code name:n} is a field of n bytes.
  *
  * <pre>

@@ -16,14 +16,15 @@ import java.util.regex.Pattern;
  * @param returning whether it has a {@code RETURNING} clause
  */
 public record SqlText(String sql, String verb, boolean returning) {
-    private static final Set<String> BEHIND_WITH = Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
+    private static final Set<String> VERBS_AFTER_WITH =
+            Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
 
     private static final Set<String> READING = Set.of("SELECT", "VALUES", "EXPLAIN");
 
-    private static final KnownTexts KNOWN = new KnownTexts(text -> List.copyOf(new Splitter(text).split()));
+    private static final SqlTextCache KNOWN = new SqlTextCache(text -> List.copyOf(new Splitter(text).split()));
 
     /** Matches the read-only pragmas that describe or check the schema. */
-    private static final Pattern ASKING =
+    private static final Pattern INTROSPECTION_PRAGMA =
             Pattern.compile("^pragma\\s+(\\w+\\.)?\\w+_(x?info|list|check)\\b", Pattern.CASE_INSENSITIVE);
 
     /** Returns whether this is an {@code INSERT} or {@code REPLACE}, which may change {@code last_insert_rowid()}. */
@@ -39,7 +40,7 @@ public record SqlText(String sql, String verb, boolean returning) {
     /** Returns whether the statement is read-only, judging by its keywords. There are no false positives. */
     public boolean onlyReads() {
         return READING.contains(verb)
-                || verb.equals("PRAGMA") && ASKING.matcher(sql).find();
+                || verb.equals("PRAGMA") && INTROSPECTION_PRAGMA.matcher(sql).find();
     }
 
     /**
@@ -145,7 +146,7 @@ public record SqlText(String sql, String verb, boolean returning) {
 
         private void word(String word) {
             returning |= depth == 0 && word.equals("RETURNING");
-            if (verb.isEmpty() || verb.equals("WITH") && depth == 0 && BEHIND_WITH.contains(word)) {
+            if (verb.isEmpty() || verb.equals("WITH") && depth == 0 && VERBS_AFTER_WITH.contains(word)) {
                 verb = word;
             }
             if (trigger != Trigger.NONE) {

@@ -88,16 +88,16 @@ public final class SqlTokens {
             return at + 1;
         }
         if (text.startsWith("--", at)) {
-            return behind("\n", at);
+            return indexAfter("\n", at);
         }
-        return text.startsWith("/*", at) ? behind("*/", at + 2) : at;
+        return text.startsWith("/*", at) ? indexAfter("*/", at + 2) : at;
     }
 
     private int token(int at) {
         char c = text.charAt(at);
         return switch (c) {
             case '\'', '"', '`' -> quoted(c, at + 1);
-            case '[' -> behind("]", at + 1);
+            case '[' -> indexAfter("]", at + 1);
             default -> {
                 int next = at + 1;
                 while (isWord(c) && next < text.length() && isWord(text.charAt(next))) {
@@ -110,14 +110,14 @@ public final class SqlTokens {
 
     /** Returns the offset after the closing quote. A doubled quote is an escaped quote. */
     private int quoted(char quote, int from) {
-        int at = behind(String.valueOf(quote), from);
+        int at = indexAfter(String.valueOf(quote), from);
         while (at < text.length() && text.charAt(at) == quote) {
-            at = behind(String.valueOf(quote), at + 1);
+            at = indexAfter(String.valueOf(quote), at + 1);
         }
         return at;
     }
 
-    private int behind(String closing, int from) {
+    private int indexAfter(String closing, int from) {
         int at = text.indexOf(closing, from);
         return at < 0 ? text.length() : at + closing.length();
     }

@@ -1,7 +1,7 @@
 package io.quorlite.jdbc.frameworks;
 
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import io.quorlite.testing.SingleJdk;
 import java.nio.file.Path;
 
@@ -13,6 +13,6 @@ import java.nio.file.Path;
 public abstract class FrameworkTest {
     /** Returns an empty database. */
     protected SessionSource database(Path temp) {
-        return new SqliteDatabase(temp.resolve("test.db"));
+        return new PlainSessionSource(temp.resolve("test.db"));
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.QuorliteDataSource;
-import io.quorlite.jdbc.remote.DirectCarrier.Fate;
+import io.quorlite.jdbc.remote.DirectTransport.Fate;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -33,15 +33,15 @@ class LostConnectionTest {
     private Path temp;
 
     private SessionHost host;
-    private DirectCarrier carrier;
+    private DirectTransport carrier;
     private Connection connection;
     private Statement statement;
 
     @BeforeEach
     void connect() throws SQLException {
-        SqliteDatabase database = new SqliteDatabase(temp.resolve("test.db"));
+        PlainSessionSource database = new PlainSessionSource(temp.resolve("test.db"));
         host = new SessionHost((name, create) -> database, new HostLimits(9, 8 << 20, Duration.ofMinutes(5)));
-        carrier = new DirectCarrier(host.connect(), 0, 60_000);
+        carrier = new DirectTransport(host.connect(), 0, 60_000);
         connection = new QuorliteDataSource(new SessionSource() {
                     @Override
                     public Session open() {

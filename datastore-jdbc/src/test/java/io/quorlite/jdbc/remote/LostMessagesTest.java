@@ -3,14 +3,14 @@ package io.quorlite.jdbc.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.jdbc.remote.DirectCarrier.Fate;
+import io.quorlite.jdbc.remote.DirectTransport.Fate;
 import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import io.quorlite.testing.RealTime;
@@ -55,7 +55,7 @@ class LostMessagesTest {
 
     @BeforeEach
     void start() throws SessionException {
-        SqliteDatabase database = new SqliteDatabase(temp.resolve("test.db"));
+        PlainSessionSource database = new PlainSessionSource(temp.resolve("test.db"));
         host = new SessionHost((name, create) -> database, new HostLimits(SESSIONS_MAX, 8 << 20, IDLE), nanos::get);
         direct = database.open();
         direct.execute(Request.of("CREATE TABLE t(a)"));
@@ -67,11 +67,11 @@ class LostMessagesTest {
         direct.close();
     }
 
-    private DirectCarrier line(int patienceMillis) {
-        return new DirectCarrier(host.connect(), patienceMillis, 60_000);
+    private DirectTransport transport(int patienceMillis) {
+        return new DirectTransport(host.connect(), patienceMillis, 60_000);
     }
 
-    private static RemoteSession session(DirectCarrier line) {
+    private static RemoteSession session(DirectTransport line) {
         return new RemoteSession(line, "test.db", true);
     }
 
@@ -93,7 +93,7 @@ class LostMessagesTest {
     @ParameterizedTest
     @EnumSource(value = Fate.class, names = "DELIVERED", mode = EnumSource.Mode.EXCLUDE)
     void lostCommitIsUnknownUnlessNeverSent(Fate fate) throws SessionException {
-        DirectCarrier line = line(0);
+        DirectTransport line = transport(0);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
             session.execute(Request.of("INSERT INTO t VALUES (1)"));
@@ -106,7 +106,7 @@ class LostMessagesTest {
 
     @Test
     void lostResponseIsRequestedAgain() throws SessionException {
-        DirectCarrier line = line(PATIENCE_MILLIS);
+        DirectTransport line = transport(PATIENCE_MILLIS);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
             line.next(Fate.NOT_SENT, Fate.REPLY_LOST, Fate.LOST);
@@ -121,7 +121,7 @@ class LostMessagesTest {
 
     @Test
     void callArrivingAfterItsPollIsNotRun() throws SessionException {
-        DirectCarrier line = line(PATIENCE_MILLIS);
+        DirectTransport line = transport(PATIENCE_MILLIS);
         try (RemoteSession session = session(line)) {
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
             line.next(Fate.LATE);
@@ -133,7 +133,7 @@ class LostMessagesTest {
 
     @Test
     void onlyWritesHaveUnknownOutcomeInAutoCommit() throws SessionException {
-        DirectCarrier line = line(0);
+        DirectTransport line = transport(0);
         try (RemoteSession session = session(line)) {
             line.next(Fate.REPLY_LOST);
             fails(Condition.OUTCOME_UNKNOWN, () -> session.execute(Request.of("INSERT INTO t VALUES (1)")));
@@ -148,7 +148,7 @@ class LostMessagesTest {
 
     @Test
     void lostStatementAbortsItsTransaction() throws SessionException {
-        DirectCarrier line = line(0);
+        DirectTransport line = transport(0);
         try (RemoteSession session = session(line)) {
             session.begin(Transaction.DEFERRED);
             session.execute(Request.of("SAVEPOINT s; INSERT INTO t VALUES (1)"));
@@ -162,7 +162,7 @@ class LostMessagesTest {
 
     @Test
     void lostReleaseIsUnknownOnlyIfSavepointBeganTransaction() throws SessionException {
-        DirectCarrier line = line(0);
+        DirectTransport line = transport(0);
         try (RemoteSession session = session(line)) {
             for (String sql : List.of("SAVEPOINT s", "INSERT INTO t VALUES (1)")) {
                 session.execute(Request.of(sql));
@@ -181,14 +181,14 @@ class LostMessagesTest {
 
     @Test
     void idleSessionIsReopenedUnlessInTransaction() throws SessionException {
-        try (RemoteSession idle = session(line(0));
-                RemoteSession inTransaction = session(line(0))) {
+        try (RemoteSession idle = session(transport(0));
+                RemoteSession inTransaction = session(transport(0))) {
             assertThat(value(idle, "SELECT 1")).isEqualTo(1L);
             inTransaction.begin(Transaction.DEFERRED);
             inTransaction.execute(Request.of("INSERT INTO t VALUES (1)"));
             assertThat(host.sessions()).isEqualTo(2);
             nanos.addAndGet(IDLE.toNanos() + 1);
-            host.look();
+            host.closeIdleSessions();
             assertThat(host.sessions()).isZero();
             assertThat(value(idle, "SELECT 1")).isEqualTo(1L);
             fails(Condition.CONFLICT, inTransaction::commit);
@@ -200,7 +200,7 @@ class LostMessagesTest {
     @Test
     void clientDisconnectRollsBackAndClosesItsSessions() throws SessionException {
         HostedClient client = host.connect();
-        RemoteSession gone = session(new DirectCarrier(client, 0, 60_000));
+        RemoteSession gone = session(new DirectTransport(client, 0, 60_000));
         gone.begin(Transaction.DEFERRED);
         gone.execute(Request.of("INSERT INTO t VALUES (1)"));
         client.close();
@@ -210,9 +210,9 @@ class LostMessagesTest {
         assertThat(rows()).isEqualTo(1);
     }
 
-    private void forgetIdle() {
+    private void expireIdleSessions() {
         nanos.addAndGet(IDLE.toNanos() + 1);
-        host.look();
+        host.closeIdleSessions();
         assertThat(host.sessions()).isZero();
     }
 
@@ -227,14 +227,14 @@ class LostMessagesTest {
     @Test
     void cancelsCallOfVanishedClient() throws Exception {
         HostedClient client = host.connect();
-        CompletableFuture<byte[]> answer = client.answer(call(7, 1, ENDLESS));
+        CompletableFuture<byte[]> answer = client.handle(call(7, 1, ENDLESS));
         nanos.addAndGet(IDLE.toNanos());
-        client.answer(Ask.more(7, 1, 1, 0)).join();
+        client.handle(RemoteRequest.more(7, 1, 1, 0)).join();
         nanos.addAndGet(1);
-        host.look();
+        host.closeIdleSessions();
         assertThat(host.sessions()).as("one who asks is there").isOne();
         nanos.addAndGet(IDLE.toNanos());
-        host.look();
+        host.closeIdleSessions();
         assertThat(host.sessions()).isZero();
         Reply reply = Reply.decode(answer.get(30, TimeUnit.SECONDS));
         assertThat(reply.kind()).as("it ended before anybody waited too long").isEqualTo(Reply.Kind.ANSWER);
@@ -255,19 +255,19 @@ class LostMessagesTest {
             }
         };
         try (SessionHost poor = new SessionHost((name, create) -> exhausted, new HostLimits(1, 8 << 20, IDLE))) {
-            byte[] reply = poor.connect().answer(call(7, 1, "SELECT 1")).get(30, TimeUnit.SECONDS);
+            byte[] reply = poor.connect().handle(call(7, 1, "SELECT 1")).get(30, TimeUnit.SECONDS);
             MessageReader answer = new MessageReader(Reply.decode(reply).part());
-            assertThat(answer.octet()).isEqualTo(SessionAnswer.FAILED);
-            assertThat(SessionAnswer.failure(answer).is(Condition.OUTCOME_UNKNOWN))
+            assertThat(answer.octet()).isEqualTo(SessionResponse.FAILED);
+            assertThat(SessionResponse.failure(answer).is(Condition.OUTCOME_UNKNOWN))
                     .isTrue();
         }
     }
 
     @Test
     void staleCursorIsNotConfusedWithNewCursor() throws SessionException {
-        try (RemoteSession session = session(line(0))) {
+        try (RemoteSession session = session(transport(0))) {
             long old = cursor(session, "VALUES (1), (2)");
-            forgetIdle();
+            expireIdleSessions();
             fails(Condition.CURSOR_ENDED, () -> session.fetch(old, 1));
             long next = cursor(session, "VALUES (3), (4)");
             fails(Condition.CURSOR_ENDED, () -> session.fetch(old, 1));
@@ -279,7 +279,7 @@ class LostMessagesTest {
     /**
      * Wraps a database, and passes the first argument of each call of the session method {@code name} to {@code given}.
      */
-    private static SessionSource noting(SessionSource database, String name, Consumer<Object> given) {
+    private static SessionSource recording(SessionSource database, String name, Consumer<Object> given) {
         return new SessionSource() {
             @Override
             public Session open() throws SessionException {
@@ -303,11 +303,11 @@ class LostMessagesTest {
     @Test
     void discardClosesCursorWithoutAnotherCall() throws Exception {
         List<Long> ended = new CopyOnWriteArrayList<>();
-        SessionSource database = new SqliteDatabase(temp.resolve("test.db"));
+        SessionSource database = new PlainSessionSource(temp.resolve("test.db"));
         try (SessionHost watched = new SessionHost(
-                        (name, create) -> noting(database, "discard", cursor -> ended.add((Long) cursor)),
+                        (name, create) -> recording(database, "discard", cursor -> ended.add((Long) cursor)),
                         new HostLimits(1, 8 << 20, IDLE));
-                RemoteSession session = session(new DirectCarrier(watched.connect(), 0, 60_000))) {
+                RemoteSession session = session(new DirectTransport(watched.connect(), 0, 60_000))) {
             long first = cursor(session, "VALUES (1), (2)");
             long second = cursor(session, "VALUES (1), (2)");
             session.discard(first);
@@ -324,17 +324,17 @@ class LostMessagesTest {
     @Test
     void reopenedSessionUpgradesReadsToSeeItsOwnWrites() throws SessionException {
         List<ReadLevel> levels = new CopyOnWriteArrayList<>();
-        SessionSource database = noting(
-                new SqliteDatabase(temp.resolve("test.db")),
+        SessionSource database = recording(
+                new PlainSessionSource(temp.resolve("test.db")),
                 "execute",
                 request -> levels.add(((Request) request).transaction().reads()));
         try (SessionHost forgetful = new SessionHost(
                         (name, create) -> database, new HostLimits(SESSIONS_MAX, 8 << 20, IDLE), nanos::get);
-                RemoteSession session = session(new DirectCarrier(forgetful.connect(), 0, 60_000))) {
+                RemoteSession session = session(new DirectTransport(forgetful.connect(), 0, 60_000))) {
             Request read = Request.of("SELECT 1").in(Transaction.DEFERRED.reads(ReadLevel.SESSION));
             session.execute(read);
             nanos.addAndGet(IDLE.toNanos() + 1);
-            forgetful.look();
+            forgetful.closeIdleSessions();
             session.execute(Request.of("INSERT INTO t VALUES (1)").in(read.transaction()));
             session.execute(read);
             session.execute(read);
@@ -346,13 +346,13 @@ class LostMessagesTest {
 
     @Test
     void rejectsLastInsertRowidAndChangesAfterReopen() throws SessionException {
-        try (RemoteSession session = session(line(0))) {
+        try (RemoteSession session = session(transport(0))) {
             assertThat(value(session, "SELECT last_insert_rowid()")).isEqualTo(0L);
-            forgetIdle();
+            expireIdleSessions();
             assertThat(value(session, "SELECT changes()")).isEqualTo(0L);
             session.execute(Request.of("INSERT INTO t VALUES (7)"));
             assertThat(value(session, "SELECT last_insert_rowid()")).isEqualTo(1L);
-            forgetIdle();
+            expireIdleSessions();
             fails(Condition.REFUSED, () -> value(session, "SELECT last_insert_rowid()"));
             fails(Condition.REFUSED, () -> value(session, "SELECT changes ()"));
             assertThat(value(session, "SELECT 'changes()'")).isEqualTo("changes()");
@@ -366,11 +366,11 @@ class LostMessagesTest {
 
     @Test
     void enforcesSessionLimit() throws SessionException {
-        List<RemoteSession> open = List.of(session(line(0)), session(line(0)), session(line(0)));
+        List<RemoteSession> open = List.of(session(transport(0)), session(transport(0)), session(transport(0)));
         for (RemoteSession session : open) {
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
         }
-        try (RemoteSession another = session(line(0))) {
+        try (RemoteSession another = session(transport(0))) {
             fails(Condition.UNREACHABLE, () -> value(another, "SELECT 1"));
             open.get(0).close();
             assertThat(value(another, "SELECT 1")).isEqualTo(1L);
@@ -381,11 +381,11 @@ class LostMessagesTest {
 
     @Test
     void chunksLargeResponsesAndRejectsOversizedCalls() throws SessionException {
-        try (RemoteSession session = session(line(0))) {
+        try (RemoteSession session = session(transport(0))) {
             int length = 3 * Reply.PART_BYTES + 1;
             assertThat((byte[]) value(session, "SELECT zeroblob(" + length + ")"))
                     .hasSize(length);
-            byte[] large = new byte[DirectCarrier.MESSAGE_BYTES_MAX];
+            byte[] large = new byte[DirectTransport.MESSAGE_BYTES_MAX];
             fails(Condition.TOO_LARGE, () -> session.execute(Request.of("INSERT INTO t VALUES (?)", large)));
             session.execute(Request.of("INSERT INTO t VALUES (?)", new byte[large.length / 2]));
         }
@@ -395,21 +395,21 @@ class LostMessagesTest {
     @Test
     void cancelMayArriveBeforeItsCall() throws Exception {
         HostedClient client = host.connect();
-        try (RemoteSession session = session(new DirectCarrier(client, 0, 60_000))) {
+        try (RemoteSession session = session(new DirectTransport(client, 0, 60_000))) {
             long id = 7;
-            client.answer(call(id, 1, "SELECT 1")).join();
-            client.answer(Ask.cancel(id, 2)).join();
-            Reply reply = Reply.decode(client.answer(call(id, 2, ENDLESS)).join());
+            client.handle(call(id, 1, "SELECT 1")).join();
+            client.handle(RemoteRequest.cancel(id, 2)).join();
+            Reply reply = Reply.decode(client.handle(call(id, 2, ENDLESS)).join());
             assertThat(reply.kind()).isEqualTo(Reply.Kind.ANSWER);
             MessageReader answer = new MessageReader(reply.part());
-            assertThat(answer.octet()).isEqualTo(SessionAnswer.FAILED);
-            assertThat(SessionAnswer.failure(answer).is(Condition.CANCELLED)).isTrue();
+            assertThat(answer.octet()).isEqualTo(SessionResponse.FAILED);
+            assertThat(SessionResponse.failure(answer).is(Condition.CANCELLED)).isTrue();
             assertThat(value(session, "SELECT 1")).isEqualTo(1L);
         }
     }
 
     private static byte[] call(long id, long number, String sql) {
         byte[] call = new SessionCall(List.of(), null, new SessionCall.Execute(Request.of(sql))).encode(1 << 10);
-        return Ask.call(id, number, 60_000, true, "test.db", call);
+        return RemoteRequest.call(id, number, 60_000, true, "test.db", call);
     }
 }

@@ -56,7 +56,7 @@ class MessagesTest {
     private static <T> T read(MessageWriter written, Function<MessageReader, T> reading) {
         MessageReader in = new MessageReader(written.toBytes());
         T read = reading.apply(in);
-        assertThat(in.left()).isZero();
+        assertThat(in.remaining()).isZero();
         return read;
     }
 
@@ -92,8 +92,8 @@ class MessagesTest {
         Results results = new Results(
                 List.of(new Result(new Rows(COLUMNS, page), 3, -7L), new Result(null, Long.MAX_VALUE, null)));
         MessageWriter written = out();
-        SessionAnswer.write(written, results);
-        Results arrived = read(written, SessionAnswer::results);
+        SessionResponse.write(written, results);
+        Results arrived = read(written, SessionResponse::results);
         Rows rows = Objects.requireNonNull(arrived.all().get(0).rows());
         assertThat(rows.columns()).isEqualTo(COLUMNS);
         assertThat(rows.first().cursor()).isEqualTo(5);
@@ -104,12 +104,12 @@ class MessagesTest {
 
         Description description = new Description(2, COLUMNS);
         MessageWriter described = out();
-        SessionAnswer.write(described, description);
-        assertThat(read(described, SessionAnswer::description)).isEqualTo(description);
+        SessionResponse.write(described, description);
+        assertThat(read(described, SessionResponse::description)).isEqualTo(description);
 
         MessageWriter failed = out();
-        SessionAnswer.write(failed, new SessionException("99XYZ", 77, "of a later version"));
-        SessionException failure = read(failed, SessionAnswer::failure);
+        SessionResponse.write(failed, new SessionException("99XYZ", 77, "of a later version"));
+        SessionException failure = read(failed, SessionResponse::failure);
         assertThat(failure.sqlState()).isEqualTo("99XYZ");
         assertThat(failure.code()).isEqualTo(77);
         assertThat(failure).hasMessage("of a later version");
@@ -130,13 +130,13 @@ class MessagesTest {
                 },
                 new HostLimits(1_000, 1 << 20, Duration.ofMinutes(1)))) {
             HostedClient client = host.connect();
-            Reply reply = Reply.decode(client.answer(new byte[] {9, 9}).join());
+            Reply reply = Reply.decode(client.handle(new byte[] {9, 9}).join());
             assertThat(Objects.requireNonNull(reply.refusal()).is(Condition.REFUSED))
                     .isTrue();
             assertThat(reply.refusal()).hasMessageContaining("older");
             long seed = Seeds.first();
             Random random = new Random(seed);
-            byte[] sound = Ask.call(
+            byte[] sound = RemoteRequest.call(
                     1,
                     1,
                     1_000,
@@ -149,7 +149,7 @@ class MessagesTest {
                 for (int changes = random.nextInt(3); changes > 0 && spoiled.length > 2; changes--) {
                     spoiled[2 + random.nextInt(spoiled.length - 2)] = (byte) random.nextInt();
                 }
-                assertThatCode(() -> Reply.decode(client.answer(spoiled).join()))
+                assertThatCode(() -> Reply.decode(client.handle(spoiled).join()))
                         .as("seed %d", seed)
                         .doesNotThrowAnyException();
             }

@@ -1,9 +1,9 @@
 package io.quorlite.jdbc.remote;
 
+import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionContract;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.SqliteDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +15,7 @@ class RemoteSessionTest extends SessionContract {
     private Path temp;
 
     private final SessionHost host = new SessionHost(
-            (name, create) -> new SqliteDatabase(temp.resolve(name)),
+            (name, create) -> new PlainSessionSource(temp.resolve(name)),
             new HostLimits(10, 64 << 20, Duration.ofMinutes(1)));
 
     @Override
@@ -23,7 +23,7 @@ class RemoteSessionTest extends SessionContract {
         return new SessionSource() {
             @Override
             public Session open() {
-                return new RemoteSession(new DirectCarrier(host.connect(), 0, 5), "test.db", true);
+                return new RemoteSession(new DirectTransport(host.connect(), 0, 5), "test.db", true);
             }
 
             @Override

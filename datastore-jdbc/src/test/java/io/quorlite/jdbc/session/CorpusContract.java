@@ -43,7 +43,7 @@ public abstract class CorpusContract {
             })
     void resultsMatchSqlite(String script) throws Exception {
         List<SessionSource> members = members();
-        try (BesideSqlite both = new BesideSqlite(members.get(0).open(), directory.resolve("plain.db"))) {
+        try (SqliteComparison both = new SqliteComparison(members.get(0).open(), directory.resolve("plain.db"))) {
             StringBuilder differences = new StringBuilder();
             for (SqlText statement : SqlText.split(text(script))) {
                 differences.append(both.difference(statement.sql()));

@@ -10,6 +10,6 @@ class SqliteSessionTest extends SessionContract {
 
     @Override
     protected SessionSource database() {
-        return new SqliteDatabase(temp.resolve("test.db"));
+        return new PlainSessionSource(temp.resolve("test.db"));
     }
 }

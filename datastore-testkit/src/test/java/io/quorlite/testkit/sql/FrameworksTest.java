@@ -42,12 +42,12 @@ class FrameworksTest {
     @RegisterExtension
     static final ClusterExtension cluster = ClusterExtension.ofThree();
 
-    private MidwayLoss loss;
+    private LeaderKiller loss;
     private DataSource database;
 
     @BeforeEach
     void create() throws SQLException {
-        loss = new MidwayLoss(cluster);
+        loss = new LeaderKiller(cluster);
         database = loss.database();
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
@@ -75,13 +75,13 @@ class FrameworksTest {
                 insert(connection);
             }
         }
-        assertThat(loss.everywhere("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one,two");
+        assertThat(loss.queryAllMembers("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one,two");
     }
 
     private void insert(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("INSERT INTO t(name) VALUES ('one')");
-            loss.midway();
+            loss.killLeaderOnce();
             statement.executeUpdate("INSERT INTO t(name) VALUES ('two')");
             connection.commit();
         }
@@ -97,7 +97,7 @@ class FrameworksTest {
             int before =
                     handle.select("SELECT count(*) FROM t").mapTo(int.class).one();
             handle.execute("INSERT INTO t(name) VALUES (?)", "one");
-            loss.midway();
+            loss.killLeaderOnce();
             return handle.createUpdate("INSERT INTO t(name) VALUES (:name)")
                     .bind("name", "after " + before)
                     .executeAndReturnGeneratedKeys("id")
@@ -106,7 +106,7 @@ class FrameworksTest {
         });
         assertThat(attempts).hasValue(2);
         assertThat(id).isEqualTo(3);
-        assertThat(loss.everywhere("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one,after 1");
+        assertThat(loss.queryAllMembers("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one,after 1");
     }
 
     @Test
@@ -115,13 +115,13 @@ class FrameworksTest {
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
         Runnable work = () -> transaction.executeWithoutResult(status -> {
             template.update("INSERT INTO t(name) VALUES (?)", "one");
-            loss.midway();
+            loss.killLeaderOnce();
             template.update("UPDATE t SET name = name || '!' WHERE name = 'one'");
         });
         assertThat(catchThrowable(work::run)).isInstanceOf(ConcurrencyFailureException.class);
         work.run();
         assertThat(catchThrowable(() -> template.update("INSERT INTO t(name) VALUES ('one!')")))
                 .isInstanceOf(DuplicateKeyException.class);
-        assertThat(loss.everywhere("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one!");
+        assertThat(loss.queryAllMembers("SELECT group_concat(name) FROM t")).isEqualTo("acknowledged,one!");
     }
 }

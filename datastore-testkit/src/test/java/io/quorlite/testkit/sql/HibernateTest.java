@@ -56,7 +56,7 @@ class HibernateTest {
 
     @Test
     void transactionStaysAtomicWhenLeaderIsKilled() throws SQLException {
-        MidwayLoss loss = new MidwayLoss(cluster);
+        LeaderKiller loss = new LeaderKiller(cluster);
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class);
         configuration.getProperties().put("hibernate.connection.datasource", loss.database());
         configuration.getProperties().put("hibernate.dialect", SQLiteDialect.class.getName());
@@ -69,13 +69,13 @@ class HibernateTest {
             Runnable transfer = () -> factory.inTransaction(session -> {
                 session.find(Account.class, 1L).balance -= 30;
                 session.flush();
-                loss.midway();
+                loss.killLeaderOnce();
                 session.find(Account.class, 2L).balance += 30;
             });
-            assertThat(MidwayLoss.state(catchThrowable(transfer::run))).isEqualTo("40001");
+            assertThat(LeaderKiller.state(catchThrowable(transfer::run))).isEqualTo("40001");
             transfer.run();
         }
-        assertThat(loss.everywhere("SELECT group_concat(owner || balance || '/' || version) FROM account"))
+        assertThat(loss.queryAllMembers("SELECT group_concat(owner || balance || '/' || version) FROM account"))
                 .isEqualTo("ann70/1,bob30/1");
     }
 }

@@ -44,7 +44,7 @@ class MigrationsTest {
     @TempDir
     Path temp;
 
-    private final MidwayLoss loss = new MidwayLoss(cluster);
+    private final LeaderKiller loss = new LeaderKiller(cluster);
 
     /** A migration that kills the leader between creating two tables. Flyway requires this form of class name. */
     private final class V2__Killed extends BaseJavaMigration {
@@ -52,7 +52,7 @@ class MigrationsTest {
         public void migrate(Context context) throws Exception {
             try (Statement statement = context.getConnection().createStatement()) {
                 statement.execute("CREATE TABLE second(a)");
-                loss.midway();
+                loss.killLeaderOnce();
                 statement.execute("CREATE TABLE third(a)");
             }
         }
@@ -68,11 +68,11 @@ class MigrationsTest {
                 .javaMigrations(new V2__Killed())
                 .cleanDisabled(false)
                 .load();
-        assertThat(MidwayLoss.state(catchThrowable(flyway::migrate))).isEqualTo("40001");
+        assertThat(LeaderKiller.state(catchThrowable(flyway::migrate))).isEqualTo("40001");
         assertThat(flyway.info().current().getVersion()).hasToString("1");
         assertThat(flyway.migrate().migrationsExecuted).isEqualTo(2);
         flyway.validate();
-        assertThat(loss.everywhere(
+        assertThat(loss.queryAllMembers(
                         "SELECT group_concat(name, ' ' ORDER BY name) FROM sqlite_schema WHERE type = 'table'"))
                 .isEqualTo("flyway_schema_history renamed second third");
         flyway.clean(); // would fail if the internal table were visible
@@ -99,18 +99,19 @@ class MigrationsTest {
                 @Override
                 public void ran(ChangeSet change, DatabaseChangeLog log, Database database, ChangeSet.ExecType type) {
                     if (change.getId().equals("2")) {
-                        loss.midway();
+                        loss.killLeaderOnce();
                     }
                 }
             });
             while (!liquibase.listUnrunChangeSets(new Contexts(), null).isEmpty()) {
                 Throwable failure = catchThrowable(() -> liquibase.update(new Contexts()));
-                assertThat(failure == null ? "40001" : MidwayLoss.state(failure))
+                assertThat(failure == null ? "40001" : LeaderKiller.state(failure))
                         .isEqualTo("40001");
             }
         }
         assertThat(loss.happened()).isTrue();
-        assertThat(loss.everywhere("SELECT count(*) || (SELECT count(*) FROM t1, t2, t3, t4) FROM databasechangelog"))
+        assertThat(loss.queryAllMembers(
+                        "SELECT count(*) || (SELECT count(*) FROM t1, t2, t3, t4) FROM databasechangelog"))
                 .isEqualTo("41");
     }
 }

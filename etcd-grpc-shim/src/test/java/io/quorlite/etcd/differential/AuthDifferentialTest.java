@@ -87,7 +87,7 @@ class AuthDifferentialTest {
         private final Random random;
         private final Steps data;
         private final AccountSteps accounts;
-        private final StringBuilder story = new StringBuilder();
+        private final StringBuilder transcript = new StringBuilder();
         /** Each user's token on etcd. {@code ours} holds the tokens on Quorlite. */
         private final Map<String, String> theirs = new HashMap<>();
 
@@ -106,14 +106,14 @@ class AuthDifferentialTest {
             for (Message first : beginning()) {
                 String difference = both("", first);
                 if (!difference.isEmpty()) {
-                    return story + difference;
+                    return transcript + difference;
                 }
             }
             loginAll();
             for (int i = 0; i < STEPS; i++) {
                 String difference = step();
                 if (!difference.isEmpty()) {
-                    return story + difference;
+                    return transcript + difference;
                 }
             }
             return "";
@@ -137,7 +137,7 @@ class AuthDifferentialTest {
                 String caller = random.nextInt(4) != 0 ? "root" : user();
                 Message change = accounts.next();
                 String difference = both(caller, change);
-                return difference.isEmpty() && endsTokens(change) ? loginAll() : difference;
+                return difference.isEmpty() && invalidatesTokens(change) ? loginAll() : difference;
             }
             Step next = data.next();
             while (!(next instanceof Step.Call)) {
@@ -156,7 +156,7 @@ class AuthDifferentialTest {
          * Returns whether the change may invalidate tokens, so that all users must log in again. With a stale token the
          * errors can differ: etcd validates the request first, and Quorlite the token.
          */
-        private static boolean endsTokens(Message change) {
+        private static boolean invalidatesTokens(Message change) {
             return change instanceof AuthUserDeleteRequest
                     || change instanceof AuthUserAddRequest
                     || change instanceof AuthUserChangePasswordRequest
@@ -177,7 +177,12 @@ class AuthDifferentialTest {
         }
 
         private String login(String user, String password) {
-            story.append("login ").append(user).append(' ').append(password).append('\n');
+            transcript
+                    .append("login ")
+                    .append(user)
+                    .append(' ')
+                    .append(password)
+                    .append('\n');
             String actual = login(pair.ours(), ours, user, password);
             String expected = login(pair.etcd(), theirs, user, password);
             return expected.equals(actual) ? "" : "etcd: " + expected + "\nquorlite: " + actual + "\n";
@@ -202,10 +207,11 @@ class AuthDifferentialTest {
         }
 
         private String both(String user, Message request) {
-            story.append(user).append(": ").append(request.getClass().getSimpleName());
-            story.append(' ')
+            transcript.append(user).append(": ").append(request.getClass().getSimpleName());
+            transcript
+                    .append(' ')
                     .append(TextFormat.printer().emittingSingleLine(true).printToString(request));
-            story.append('\n');
+            transcript.append('\n');
             String expected = as(user, pair.etcd(), theirs).call(request);
             String actual = as(user, pair.ours(), ours).call(request);
             if (actual.startsWith("header")) {

@@ -52,7 +52,7 @@ class DifferentialTest {
     private static final int WRITTEN_TWICE_EVERY = 4;
 
     /** One sequence in this many includes locks, elections and alarms. */
-    private static final int TURNS_EVERY = 4;
+    private static final int LOCKS_EVERY = 4;
 
     /** One sequence in this many ends with requests at the boundary of a compaction. */
     private static final int BOUNDARY_EVERY = 8;
@@ -80,7 +80,7 @@ class DifferentialTest {
 
     @BeforeContainer
     static void start() throws Exception {
-        if (RealEtcd.programs().isPresent()) {
+        if (RealEtcd.binDirectory().isPresent()) {
             folder = Files.createTempDirectory("quorlite-differential");
             for (int i = 0; i < PAIRS; i++) {
                 idle.add(new Pair(folder.resolve("pair-" + i)));
@@ -122,7 +122,7 @@ class DifferentialTest {
     private static String difference(long seed) throws Exception {
         Pair pair = idle.take();
         try {
-            String difference = told(pair, seed);
+            String difference = compare(pair, seed);
             if (difference.isEmpty() || !pair.etcdHasEnded()) {
                 return difference;
             }
@@ -134,13 +134,13 @@ class DifferentialTest {
             System.err.println("a new pair, as " + pair.etcdEnding());
             pair.close();
             pair = new Pair(folder.resolve("pair-after-" + gone));
-            return told(pair, seed);
+            return compare(pair, seed);
         } finally {
             idle.add(pair);
         }
     }
 
-    private static String told(Pair pair, long seed) throws InterruptedException {
+    private static String compare(Pair pair, long seed) throws InterruptedException {
         try {
             return pair.difference(sequence(seed));
         } catch (RuntimeException | AssertionError e) {
@@ -153,13 +153,12 @@ class DifferentialTest {
         Steps steps = new Steps(random);
         List<Step> sequence =
                 Stream.generate(steps::next).limit(STEPS).collect(Collectors.toCollection(ArrayList::new));
-        if (random.nextInt(WRITTEN_TWICE_EVERY)
-                == 0) { // generated last, so that a seed's other steps do not change
+        if (random.nextInt(WRITTEN_TWICE_EVERY) == 0) { // generated last, so that a seed's other steps do not change
             sequence.addAll(random.nextInt(STEPS), new WrittenTwice(random).steps());
         }
         Random turns = new Random(seed + 1);
-        if (turns.nextInt(TURNS_EVERY) == 0) {
-            sequence.addAll(turns.nextInt(STEPS), new TurnSteps(turns).steps());
+        if (turns.nextInt(LOCKS_EVERY) == 0) {
+            sequence.addAll(turns.nextInt(STEPS), new LockAndElectionSteps(turns).steps());
             sequence.addAll(new OperatorSteps(turns).steps());
         }
         Random boundary = new Random(random.nextLong());
@@ -181,7 +180,7 @@ class DifferentialTest {
     static final class SkipWithoutEtcd implements SkipExecutionHook {
         @Override
         public SkipResult shouldBeSkipped(LifecycleContext context) {
-            return RealEtcd.programs().isPresent() ? SkipResult.doNotSkip() : SkipResult.skip(RealEtcd.MISSING);
+            return RealEtcd.binDirectory().isPresent() ? SkipResult.doNotSkip() : SkipResult.skip(RealEtcd.MISSING);
         }
     }
 }

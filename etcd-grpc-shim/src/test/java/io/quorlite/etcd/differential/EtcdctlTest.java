@@ -35,8 +35,8 @@ class EtcdctlTest {
 
     @BeforeEach
     void start() throws Exception {
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
-        etcdctl = RealEtcd.programs().orElseThrow().resolve("etcdctl");
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
+        etcdctl = RealEtcd.binDirectory().orElseThrow().resolve("etcdctl");
         pair = new Pair(folder);
     }
 

@@ -32,7 +32,7 @@ class KnownDifferencesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         pair = new Pair(folder);
     }
 
@@ -86,7 +86,7 @@ class KnownDifferencesTest {
                 LeaseGrantRequest.newBuilder().setID(1 + seed % 4).setTTL(600).build();
         sequence.add(new Step.Call(revision -> lease));
         for (int i = 0; i < 4; i++) {
-            sequence.addAll(new TurnSteps(random).steps());
+            sequence.addAll(new LockAndElectionSteps(random).steps());
         }
 
         assertThat(pair.difference(sequence)).isEmpty();

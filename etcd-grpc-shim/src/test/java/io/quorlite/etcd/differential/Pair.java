@@ -84,12 +84,12 @@ final class Pair implements AutoCloseable {
 
     /** Returns whether etcd has exited, in which case a difference says nothing about Quorlite. */
     boolean etcdHasEnded() throws InterruptedException {
-        return realEtcd.hasEnded();
+        return realEtcd.hasExited();
     }
 
     /** Describes how etcd exited. */
     String etcdEnding() throws IOException {
-        return realEtcd.ending();
+        return realEtcd.exitDescription();
     }
 
     Peer etcd() {
@@ -222,14 +222,14 @@ final class Pair implements AutoCloseable {
             throws InterruptedException {
         String difference = both(
                 PutRequest.newBuilder()
-                        .setKey(Steps.key(WatchTranscript.lastWordKey()))
+                        .setKey(Steps.key(WatchTranscript.sentinelKey()))
                         .build(),
                 story);
         if (!difference.isEmpty()) {
             return story + difference;
         }
-        theirs.awaitLastWord();
-        mine.awaitLastWord();
+        theirs.awaitSentinel();
+        mine.awaitSentinel();
         return settle(theirs, mine)
                 ? ""
                 : story + "etcd's watches:\n" + theirs.text() + "\nquorlite's:\n" + mine.text();

@@ -83,7 +83,7 @@ final class Peer implements AutoCloseable {
     /** Sends a request, and returns the normalized response or the error as text. */
     String call(Message request) {
         try {
-            return Normal.text(send(request));
+            return Normalizer.text(send(request));
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() + ": " + e.getStatus().getDescription();
         }

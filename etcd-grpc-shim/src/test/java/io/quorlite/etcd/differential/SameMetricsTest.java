@@ -50,7 +50,7 @@ class SameMetricsTest {
 
     @Test
     void metricsHaveEtcdsTypesAndLabels() throws Exception {
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         try (Pair pair = new Pair(folder)) {
             ScrapedMetrics etcd = ScrapedMetrics.of(pair.etcdPort());
             ScrapedMetrics ours = ScrapedMetrics.of(pair.ourPort());
@@ -69,7 +69,7 @@ class SameMetricsTest {
     /** Compares after each step, so that a failure names the step. */
     @Test
     void clientCallsIncrementSameCountersAsEtcd() throws Exception {
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         try (Pair pair = new Pair(folder)) {
             for (Map.Entry<String, Consumer<ManagedChannel>> step : steps().entrySet()) {
                 assertThat(moved(pair.ourPort(), step.getValue()))

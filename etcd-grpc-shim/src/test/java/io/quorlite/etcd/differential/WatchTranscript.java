@@ -22,26 +22,26 @@ import java.util.concurrent.TimeUnit;
  */
 final class WatchTranscript implements AutoCloseable {
     /** The id of the sentinel watch, whose event shows that all earlier events were delivered. */
-    private static final long LAST_WORD = 1_000;
+    private static final long SENTINEL_WATCH = 1_000;
 
-    private static final String LAST_WORD_KEY = "zz/last-word";
+    private static final String SENTINEL_KEY = "zz/last-word";
 
     /** The first id of probe watches, which only measure the server's progress and are not compared. */
-    private static final long FIRST_PROBE = LAST_WORD + 1;
+    private static final long FIRST_PROBE = SENTINEL_WATCH + 1;
 
-    private final Map<Long, List<String>> said = new TreeMap<>();
+    private final Map<Long, List<String>> linesByWatch = new TreeMap<>();
     private final Map<Long, Long> lastRevision = new TreeMap<>();
     private final StreamObserver<WatchRequest> requests;
     private long nextProbe = FIRST_PROBE;
     private int creations;
     private int answeredCreations;
-    private boolean lastWord;
+    private boolean sentinelReceived;
 
     WatchTranscript(Peer peer) {
         requests = WatchGrpc.newStub(peer.channel()).watch(new StreamObserver<>() {
             @Override
             public void onNext(WatchResponse response) {
-                hear(response);
+                onResponse(response);
             }
 
             @Override
@@ -57,13 +57,13 @@ final class WatchTranscript implements AutoCloseable {
             public void onCompleted() {}
         });
         create(WatchCreateRequest.newBuilder()
-                .setKey(Steps.key(LAST_WORD_KEY))
-                .setWatchId(LAST_WORD)
+                .setKey(Steps.key(SENTINEL_KEY))
+                .setWatchId(SENTINEL_WATCH)
                 .build());
     }
 
-    static String lastWordKey() {
-        return LAST_WORD_KEY;
+    static String sentinelKey() {
+        return SENTINEL_KEY;
     }
 
     void create(WatchCreateRequest request) {
@@ -88,7 +88,7 @@ final class WatchTranscript implements AutoCloseable {
     synchronized void awaitCaughtUp(WatchCreateRequest past) throws InterruptedException {
         long probe = nextProbe++;
         create(past.toBuilder().setWatchId(probe).build());
-        await(() -> said.getOrDefault(probe, List.of()).size() > 1, "a watch of the past");
+        await(() -> linesByWatch.getOrDefault(probe, List.of()).size() > 1, "a watch of the past");
     }
 
     /** Waits until a watch has received the events of {@code revision}. */
@@ -98,7 +98,8 @@ final class WatchTranscript implements AutoCloseable {
 
     synchronized void awaitCancelled(long watch) throws InterruptedException {
         await(
-                () -> said.getOrDefault(watch, List.of()).stream().anyMatch(line -> line.startsWith("cancelled")),
+                () -> linesByWatch.getOrDefault(watch, List.of()).stream()
+                        .anyMatch(line -> line.startsWith("cancelled")),
                 "the cancellation of watch " + watch);
     }
 
@@ -108,14 +109,14 @@ final class WatchTranscript implements AutoCloseable {
     }
 
     /** Waits for the sentinel watch's event. */
-    synchronized void awaitLastWord() throws InterruptedException {
-        await(() -> lastWord, "the last event");
+    synchronized void awaitSentinel() throws InterruptedException {
+        await(() -> sentinelReceived, "the last event");
     }
 
     synchronized String text() {
         StringBuilder text = new StringBuilder();
-        said.forEach((watch, lines) -> {
-            if (watch < LAST_WORD || watch == Long.MAX_VALUE) {
+        linesByWatch.forEach((watch, lines) -> {
+            if (watch < SENTINEL_WATCH || watch == Long.MAX_VALUE) {
                 text.append("watch ").append(watch).append('\n');
                 lines.forEach(line -> text.append("  ").append(line).append('\n'));
             }
@@ -123,7 +124,7 @@ final class WatchTranscript implements AutoCloseable {
         return text.toString();
     }
 
-    private synchronized void hear(WatchResponse response) {
+    private synchronized void onResponse(WatchResponse response) {
         long watch = response.getWatchId();
         if (response.getCreated()) {
             answeredCreations++;
@@ -137,7 +138,7 @@ final class WatchTranscript implements AutoCloseable {
         }
         for (Event event : response.getEventsList()) {
             line(watch, TextFormat.printer().emittingSingleLine(true).printToString(event));
-            lastWord |= watch == LAST_WORD;
+            sentinelReceived |= watch == SENTINEL_WATCH;
         }
         if (response.getEventsCount() > 0 && !response.getFragment()) {
             lastRevision.put(
@@ -154,15 +155,15 @@ final class WatchTranscript implements AutoCloseable {
     }
 
     private void line(long watch, String text) {
-        said.computeIfAbsent(watch, id -> new ArrayList<>()).add(text);
+        linesByWatch.computeIfAbsent(watch, id -> new ArrayList<>()).add(text);
         notifyAll();
     }
 
-    private interface Level {
+    private interface Condition {
         boolean reached();
     }
 
-    private void await(Level level, String what) throws InterruptedException {
+    private void await(Condition level, String what) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!level.reached()) {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());

@@ -40,17 +40,17 @@ public final class RealEtcd implements AutoCloseable {
      * Returns whether the process has exited. It waits up to a second, because connections break before the process
      * ends.
      */
-    public boolean hasEnded() throws InterruptedException {
+    public boolean hasExited() throws InterruptedException {
         return process.waitFor(1, TimeUnit.SECONDS);
     }
 
     /** Returns the exit code and log output of the process, which must have exited. */
-    public String ending() throws IOException {
+    public String exitDescription() throws IOException {
         return "etcd ended with exit code " + process.exitValue() + ": " + Files.readString(log);
     }
 
     /** Returns the directory that contains {@code etcd} 3.5 or newer and {@code etcdctl}, or empty if there is none. */
-    public static Optional<Path> programs() {
+    public static Optional<Path> binDirectory() {
         List<Path> folders = new ArrayList<>();
         String named = System.getenv("QUORLITE_ETCD_BIN");
         if (named != null) {
@@ -63,7 +63,7 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Returns whether {@code etcdutl} is also installed. */
     public static boolean hasSnapshotTool() {
-        return programs()
+        return binDirectory()
                 .map(folder -> Files.isExecutable(folder.resolve("etcdutl")))
                 .orElse(false);
     }
@@ -99,7 +99,7 @@ public final class RealEtcd implements AutoCloseable {
     /** Runs {@code etcdctl} or {@code etcdutl} and returns its standard output. Throws if the exit code is not 0. */
     public static String run(String program, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(programs()
+        command.add(binDirectory()
                 .orElseThrow(() -> new IllegalStateException(MISSING))
                 .resolve(program)
                 .toString());
@@ -164,8 +164,9 @@ public final class RealEtcd implements AutoCloseable {
 
     private static RealEtcd begin(Path folder, String name, String peer, String cluster, String... more)
             throws IOException {
-        Path etcd =
-                programs().orElseThrow(() -> new IllegalStateException(MISSING)).resolve("etcd");
+        Path etcd = binDirectory()
+                .orElseThrow(() -> new IllegalStateException(MISSING))
+                .resolve("etcd");
         Files.createDirectories(folder);
         int port = FreePorts.drawOne();
         String client = "http://127.0.0.1:" + port;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the comparison detects real differences, so that a passing replay is meaningful. */
 class DifferencesTest {
     private final Differences differences = new Differences();
-    private final Leveller leveller = new Leveller();
+    private final TranscriptNormalizer normalizer = new TranscriptNormalizer();
 
     @Test
     void showsLinesThatOnlyOneSideHas() {
@@ -36,7 +36,7 @@ class DifferencesTest {
 
     @Test
     void ignoresMemberIdTermAndMappedLeaseIds() {
-        leveller.leaseGranted(100, 200);
+        normalizer.leaseGranted(100, 200);
 
         compare(response(5, 7, 1, 100), response(5, 8, 2, 200));
 
@@ -45,7 +45,7 @@ class DifferencesTest {
 
     @Test
     void detectsUnmappedOrMissingLease() {
-        leveller.leaseGranted(100, 200);
+        normalizer.leaseGranted(100, 200);
 
         compare(response(5, 7, 1, 100), response(5, 7, 1, 201));
         compare(response(5, 7, 1, 100), response(5, 7, 1, 0));
@@ -55,9 +55,9 @@ class DifferencesTest {
 
     @Test
     void translatesLeaseIdsInRequests() {
-        leveller.leaseGranted(100, 200);
+        normalizer.leaseGranted(100, 200);
 
-        TxnRequest sent = leveller.request(TxnRequest.newBuilder()
+        TxnRequest sent = normalizer.request(TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setLease(100)))
                 .build());
@@ -66,7 +66,7 @@ class DifferencesTest {
     }
 
     private void compare(RangeResponse recorded, RangeResponse replayed) {
-        differences.compare("here", Leveller.recorded(recorded), leveller.replayed(replayed));
+        differences.compare("here", TranscriptNormalizer.recorded(recorded), normalizer.replayed(replayed));
     }
 
     private static RangeResponse response(long revision, long member, long term, long lease) {

@@ -20,27 +20,27 @@ import java.util.TreeMap;
  * from the attached keys and the deadlines.
  */
 final class ReplayPlan {
-    private final List<Step> steps = new ArrayList<>();
+    private final List<ReplayStep> steps = new ArrayList<>();
 
     private ReplayPlan() {}
 
-    static List<Step> of(Transcript transcript) throws InvalidProtocolBufferException {
+    static List<ReplayStep> of(Transcript transcript) throws InvalidProtocolBufferException {
         ReplayPlan plan = new ReplayPlan();
         for (Transcript.Call call : transcript.calls()) {
             if (call.method().equals("etcdserverpb.Watch/Watch")) {
-                plan.addWatch(RecordedWatch.of(call));
+                plan.addWatch(TranscriptWatch.of(call));
             } else if (!call.ofKind("resp").isEmpty()) {
                 plan.addUnary(call); // a call without a response was cancelled before its request was sent
             }
         }
         plan.addExpiries();
-        plan.steps.sort(Step.ORDER);
+        plan.steps.sort(ReplayStep.ORDER);
         return List.copyOf(plan.steps);
     }
 
-    private void addWatch(RecordedWatch watch) {
-        steps.add(
-                new Step(watch.created().getHeader().getRevision(), false, watch.micros(), new Step.OpenWatch(watch)));
+    private void addWatch(TranscriptWatch watch) {
+        steps.add(new ReplayStep(
+                watch.created().getHeader().getRevision(), false, watch.micros(), new ReplayStep.OpenWatch(watch)));
     }
 
     private void addUnary(Transcript.Call call) throws InvalidProtocolBufferException {
@@ -48,11 +48,11 @@ final class ReplayPlan {
         Transcript.Entry answer = call.ofKind("resp").get(0);
         Message request = method.readRequest(call.ofKind("req").get(0).message());
         Message response = method.readResponse(answer.message());
-        steps.add(new Step(
+        steps.add(new ReplayStep(
                 revision(response),
                 makesRevision(response),
                 answer.micros(),
-                new Step.Unary(call, method, request, response)));
+                new ReplayStep.Unary(call, method, request, response)));
     }
 
     private static long revision(Message response) {
@@ -74,34 +74,35 @@ final class ReplayPlan {
     // Lease expiries
 
     private void addExpiries() {
-        steps.sort(Step.ORDER);
+        steps.sort(ReplayStep.ORDER);
         Map<Long, Long> deadlines = deadlines();
         Map<String, Long> attached = new HashMap<>();
-        List<Step> expiries = new ArrayList<>();
+        List<ReplayStep> expiries = new ArrayList<>();
         long revision = 1;
-        for (Step step : steps) {
+        for (ReplayStep step : steps) {
             if (!step.makesRevision()) {
                 continue;
             }
             while (++revision < step.revision()) {
                 expiries.add(expiry(revision, step.micros(), deadlines, attached));
             }
-            attach((Step.Unary) step.action(), attached);
+            attach((ReplayStep.Unary) step.action(), attached);
         }
         steps.addAll(expiries);
     }
 
     private Map<Long, Long> deadlines() {
         Map<Long, Long> deadlines = new TreeMap<>();
-        for (Step step : steps) {
-            if (step.action() instanceof Step.Unary unary && unary.response() instanceof LeaseGrantResponse lease) {
+        for (ReplayStep step : steps) {
+            if (step.action() instanceof ReplayStep.Unary unary
+                    && unary.response() instanceof LeaseGrantResponse lease) {
                 deadlines.put(lease.getID(), step.micros() + lease.getTTL() * 1_000_000);
             }
         }
         return deadlines;
     }
 
-    private static Step expiry(
+    private static ReplayStep expiry(
             long revision, long beforeMicros, Map<Long, Long> deadlines, Map<String, Long> attached) {
         List<Long> due = attached.values().stream()
                 .distinct()
@@ -112,10 +113,10 @@ final class ReplayPlan {
                     + " leases could have run out then, not one");
         }
         attached.values().removeIf(due.get(0)::equals);
-        return new Step(revision, true, beforeMicros, new Step.Expire(due.get(0)));
+        return new ReplayStep(revision, true, beforeMicros, new ReplayStep.Expire(due.get(0)));
     }
 
-    private static void attach(Step.Unary step, Map<String, Long> attached) {
+    private static void attach(ReplayStep.Unary step, Map<String, Long> attached) {
         TxnRequest request = (TxnRequest) step.request();
         TxnResponse response = (TxnResponse) step.response();
         for (RequestOp op : response.getSucceeded() ? request.getSuccessList() : request.getFailureList()) {

@@ -24,7 +24,7 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
     private static final long ASK_AGAIN_MILLIS = 100;
     private static final int ALL_WATCHES = -1;
 
-    private final RecordedWatch recorded;
+    private final TranscriptWatch recorded;
     private final StreamObserver<WatchRequest> requests;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -40,7 +40,7 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
      * @param request the recorded request, translated for the replayed cluster
      */
     @SuppressWarnings("this-escape") // the stub calls back only after the constructor's last line sent something
-    ReplayedWatch(RecordedWatch recorded, WatchCreateRequest request, Channel channel) {
+    ReplayedWatch(TranscriptWatch recorded, WatchCreateRequest request, Channel channel) {
         this.recorded = recorded;
         WatchGrpc.WatchStub stub = WatchGrpc.newStub(channel);
         if (recorded.call().requiresLeader()) {
@@ -52,7 +52,7 @@ final class ReplayedWatch implements StreamObserver<WatchResponse>, AutoCloseabl
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
-    RecordedWatch recorded() {
+    TranscriptWatch recorded() {
         return recorded;
     }
 

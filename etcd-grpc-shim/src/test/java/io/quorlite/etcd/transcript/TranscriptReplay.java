@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Replays a recorded client's requests against an empty cluster and compares the results with the recording, after
- * normalizing them with {@link Leveller}. It compares every response, and each watch's events as far as the recorded
+ * normalizing them with {@link TranscriptNormalizer}. It compares every response, and each watch's events as far as the recorded
  * client is known to have received them.
  *
  * <p>Calls are sent one at a time, round-robin across the endpoints. A lease that expired in the recording is revoked
@@ -32,7 +32,7 @@ public final class TranscriptReplay implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
     private final List<ManagedChannel> endpoints = new ArrayList<>();
-    private final Leveller leveller = new Leveller();
+    private final TranscriptNormalizer normalizer = new TranscriptNormalizer();
     private final Differences differences = new Differences();
     private final List<ReplayedWatch> watches = new ArrayList<>();
     private int calls;
@@ -86,32 +86,33 @@ public final class TranscriptReplay implements AutoCloseable {
      * restored cluster. Watches that were open are recreated from the next revision.
      */
     public Report run(Transcript transcript, long lost, Callable<Restored> restoration) throws Exception {
-        List<Step> steps = ReplayPlan.of(transcript);
+        List<ReplayStep> steps = ReplayPlan.of(transcript);
         int first =
                 (int) steps.stream().takeWhile(step -> step.revision() <= lost).count();
         run(steps.subList(0, first), lost);
         disconnect();
         Restored restored = restoration.call();
-        leveller.restored(lost, restored.revision());
+        normalizer.restored(lost, restored.revision());
         connect(restored.endpoints());
-        for (Step step : steps.subList(0, first)) {
-            if (step.action() instanceof Step.OpenWatch open && open.watch().seenRevision() > lost) {
+        for (ReplayStep step : steps.subList(0, first)) {
+            if (step.action() instanceof ReplayStep.OpenWatch open
+                    && open.watch().seenRevision() > lost) {
                 open(open.watch().after(lost));
             }
         }
         return run(steps.subList(first, steps.size()), Long.MAX_VALUE);
     }
 
-    private Report run(List<Step> steps, long last) {
-        for (Step step : steps) {
-            if (step.action() instanceof Step.Unary unary) {
+    private Report run(List<ReplayStep> steps, long last) {
+        for (ReplayStep step : steps) {
+            if (step.action() instanceof ReplayStep.Unary unary) {
                 call(unary);
-            } else if (step.action() instanceof Step.OpenWatch open) {
+            } else if (step.action() instanceof ReplayStep.OpenWatch open) {
                 open(open.watch().upTo(last));
-            } else if (step.action() instanceof Step.Expire expire) {
+            } else if (step.action() instanceof ReplayStep.Expire expire) {
                 LeaseGrpc.newBlockingStub(next())
                         .leaseRevoke(LeaseRevokeRequest.newBuilder()
-                                .setID(leveller.replayedLease(expire.recordedLease()))
+                                .setID(normalizer.replayedLease(expire.recordedLease()))
                                 .build());
             }
             revision = step.revision();
@@ -127,14 +128,14 @@ public final class TranscriptReplay implements AutoCloseable {
 
     // Unary calls
 
-    private void call(Step.Unary unary) {
+    private void call(ReplayStep.Unary unary) {
         if (unary.request() instanceof CompactionRequest) {
             awaitWatches(); // watches must receive their events before the compaction, as in the recording
         }
         String where = unary.call().method() + ", call " + unary.call().number();
         Message answer;
         try {
-            answer = unary.method().call(next(), leveller.request(unary.request()));
+            answer = unary.method().call(next(), normalizer.request(unary.request()));
         } catch (StatusRuntimeException e) {
             differences.add(where, "  + " + e.getStatus());
             return;
@@ -149,14 +150,14 @@ public final class TranscriptReplay implements AutoCloseable {
             compareStatus(where, (StatusResponse) recorded, status);
         } else if (answer instanceof LeaseGrantResponse lease) {
             LeaseGrantResponse known = (LeaseGrantResponse) recorded;
-            leveller.leaseGranted(known.getID(), lease.getID());
+            normalizer.leaseGranted(known.getID(), lease.getID());
             LeaseGrantResponse levelled = lease.toBuilder()
                     .setID(known.getID())
-                    .setTTL(lease.getTTL() - Leveller.EXTRA_TTL_SECONDS)
+                    .setTTL(lease.getTTL() - TranscriptNormalizer.EXTRA_TTL_SECONDS)
                     .build();
-            differences.compare(where, Leveller.recorded(recorded), leveller.replayed(levelled));
+            differences.compare(where, TranscriptNormalizer.recorded(recorded), normalizer.replayed(levelled));
         } else {
-            differences.compare(where, Leveller.recorded(recorded), leveller.replayed(answer));
+            differences.compare(where, TranscriptNormalizer.recorded(recorded), normalizer.replayed(answer));
         }
     }
 
@@ -169,7 +170,7 @@ public final class TranscriptReplay implements AutoCloseable {
             differences.add(where, "  + errors " + replayed.getErrorsList());
         }
         long expected = recorded.getHeader().getRevision();
-        long found = leveller.replayed(replayed.getHeader()).getRevision();
+        long found = normalizer.replayed(replayed.getHeader()).getRevision();
         if (found > expected || (endpoints.size() == 1 && found != expected)) {
             differences.add(where, "  - revision " + expected + "\n  + revision " + found);
         }
@@ -177,9 +178,9 @@ public final class TranscriptReplay implements AutoCloseable {
 
     // Watches
 
-    private void open(RecordedWatch recorded) {
+    private void open(TranscriptWatch recorded) {
         ReplayedWatch watch = new ReplayedWatch(
-                recorded, leveller.request(recorded.request()), endpoints.get(watches.size() % endpoints.size()));
+                recorded, normalizer.request(recorded.request()), endpoints.get(watches.size() % endpoints.size()));
         watches.add(watch);
         watched++;
         watch.awaitCreated(WATCH_LIMIT);
@@ -187,7 +188,7 @@ public final class TranscriptReplay implements AutoCloseable {
 
     private void awaitWatches() {
         for (ReplayedWatch watch : watches) {
-            watch.awaitRevision(leveller.replayedRevision(revision), WATCH_LIMIT);
+            watch.awaitRevision(normalizer.replayedRevision(revision), WATCH_LIMIT);
         }
     }
 
@@ -200,8 +201,8 @@ public final class TranscriptReplay implements AutoCloseable {
     }
 
     private void compareCreated(String where, ReplayedWatch watch) {
-        WatchResponse recorded = Leveller.recorded(watch.recorded().created());
-        WatchResponse replayed = leveller.replayed(watch.created());
+        WatchResponse recorded = TranscriptNormalizer.recorded(watch.recorded().created());
+        WatchResponse replayed = normalizer.replayed(watch.created());
         if (endpoints.size() > 1) { // a follower may lag
             recorded = recorded.toBuilder().clearHeader().build();
             replayed = replayed.toBuilder().clearHeader().build();
@@ -212,7 +213,7 @@ public final class TranscriptReplay implements AutoCloseable {
     private void compareEvents(String where, ReplayedWatch watch) {
         List<Event> recorded = watch.recorded().events();
         List<Event> replayed = watch.events().stream()
-                .map(leveller::replayed)
+                .map(normalizer::replayed)
                 .filter(event ->
                         event.getKv().getModRevision() <= watch.recorded().seenRevision())
                 .toList();

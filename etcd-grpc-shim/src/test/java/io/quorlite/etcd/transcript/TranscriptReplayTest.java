@@ -23,7 +23,7 @@ class TranscriptReplayTest {
 
     @Test
     void findsNoDifferenceAgainstEtcdItself() throws Exception {
-        Optional<Path> binary = RealEtcd.programs();
+        Optional<Path> binary = RealEtcd.binDirectory();
         assumeTrue(binary.isPresent(), "etcd is not installed; .ci/install-etcd unpacks it");
         Transcript transcript = Transcript.ofResource("/transcripts/kube-apiserver-1.36.2.jsonl.gz");
 
@@ -42,13 +42,13 @@ class TranscriptReplayTest {
     void infersLeaseExpiriesForRevisionsWithoutRequest() throws Exception {
         Transcript transcript = Transcript.ofResource("/transcripts/kube-apiserver-1.36.2.jsonl.gz");
 
-        List<Step> steps = ReplayPlan.of(transcript);
+        List<ReplayStep> steps = ReplayPlan.of(transcript);
 
         assertThat(steps.stream()
-                        .filter(step -> step.action() instanceof Step.Expire)
-                        .map(Step::revision))
+                        .filter(step -> step.action() instanceof ReplayStep.Expire)
+                        .map(ReplayStep::revision))
                 .containsExactly(272L, 276L);
-        assertThat(steps.stream().filter(Step::makesRevision).map(Step::revision))
+        assertThat(steps.stream().filter(ReplayStep::makesRevision).map(ReplayStep::revision))
                 .as("every revision has its maker, in order")
                 .isEqualTo(
                         java.util.stream.LongStream.rangeClosed(2, 310).boxed().toList());

@@ -12,9 +12,9 @@ public final class Findings {
     private static final int KEPT_MAX = 20;
 
     private final String checker;
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
     private final List<String> undecided = new ArrayList<>();
-    private long wrongCount;
+    private long violationCount;
 
     public Findings(String checker) {
         this.checker = checker;
@@ -22,9 +22,9 @@ public final class Findings {
 
     /** Records a violation. */
     public void add(String finding) {
-        wrongCount++;
-        if (wrong.size() < KEPT_MAX) {
-            wrong.add(finding);
+        violationCount++;
+        if (violations.size() < KEPT_MAX) {
+            violations.add(finding);
         }
     }
 
@@ -36,7 +36,7 @@ public final class Findings {
     }
 
     public boolean isEmpty() {
-        return wrong.isEmpty();
+        return violations.isEmpty();
     }
 
     /**
@@ -45,10 +45,10 @@ public final class Findings {
      * @param summary what was checked
      */
     public Verdict verdict(String summary) {
-        if (!wrong.isEmpty()) {
-            List<String> findings = new ArrayList<>(wrong);
-            if (wrongCount > wrong.size()) {
-                findings.add("… and " + (wrongCount - wrong.size()) + " more");
+        if (!violations.isEmpty()) {
+            List<String> findings = new ArrayList<>(violations);
+            if (violationCount > violations.size()) {
+                findings.add("… and " + (violationCount - violations.size()) + " more");
             }
             return Verdict.invalid(checker, summary, findings);
         }

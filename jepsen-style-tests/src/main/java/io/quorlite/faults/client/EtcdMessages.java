@@ -8,9 +8,9 @@ import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RequestOp;
 import io.quorlite.etcd.proto.rpc.TxnRequest;
 import io.quorlite.etcd.proto.rpc.WatchCreateRequest;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WatchSpec;
 import java.nio.charset.StandardCharsets;
 
@@ -97,8 +97,8 @@ final class EtcdMessages {
         throw new IllegalArgumentException("not a part of a transaction: " + part);
     }
 
-    private static io.quorlite.etcd.proto.rpc.Compare compare(Compare compare) {
-        KeyRange range = compare.range();
+    private static io.quorlite.etcd.proto.rpc.Compare compare(TxnCondition compare) {
+        RecordedRange range = compare.range();
         io.quorlite.etcd.proto.rpc.Compare.Builder message = io.quorlite.etcd.proto.rpc.Compare.newBuilder()
                 .setKey(bytes(range.key()))
                 .setRangeEnd(bytes(range.end()))

@@ -57,7 +57,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Closes the connection, so that the next call reloads the certificates. Needed after the node has rejoined. */
-    public synchronized void renew() {
+    public synchronized void reconnect() {
         close();
         channel = null;
     }
@@ -79,13 +79,13 @@ public final class NodeClient implements AutoCloseable {
     public Response call(StoreRequest request, Duration deadline) {
         long millis = deadline.toMillis();
         if (request instanceof StoreRequest.Range range) {
-            return EtcdAnswers.range(kv(millis).range(EtcdMessages.range(range)));
+            return EtcdResponses.range(kv(millis).range(EtcdMessages.range(range)));
         } else if (request instanceof StoreRequest.Put put) {
-            return EtcdAnswers.put(kv(millis).put(EtcdMessages.put(put)));
+            return EtcdResponses.put(kv(millis).put(EtcdMessages.put(put)));
         } else if (request instanceof StoreRequest.DeleteRange delete) {
-            return EtcdAnswers.delete(kv(millis).deleteRange(EtcdMessages.delete(delete)));
+            return EtcdResponses.delete(kv(millis).deleteRange(EtcdMessages.delete(delete)));
         } else if (request instanceof StoreRequest.Txn txn) {
-            return EtcdAnswers.txn(kv(millis).txn(EtcdMessages.txn(txn)));
+            return EtcdResponses.txn(kv(millis).txn(EtcdMessages.txn(txn)));
         } else if (request instanceof StoreRequest.Compact compact) {
             return new Response.CompactResult(kv(millis)
                     .compact(EtcdMessages.compact(compact))

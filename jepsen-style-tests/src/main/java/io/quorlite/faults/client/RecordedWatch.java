@@ -7,7 +7,7 @@ import io.quorlite.etcd.proto.rpc.WatchRequest;
 import io.quorlite.etcd.proto.rpc.WatchResponse;
 import io.quorlite.faults.history.HistoryLine.WatchHeard.Kind;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.KeyEvent;
+import io.quorlite.faults.history.RecordedEvent;
 import io.quorlite.faults.history.WatchSpec;
 import java.util.List;
 
@@ -19,13 +19,13 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
     private final StreamObserver<WatchRequest> stream;
     private boolean ended;
     private boolean created;
-    private long heardTo;
+    private long reportedRevision;
     private long compactedTo;
 
     private RecordedWatch(HistoryRecorder history, NodeClient client, WatchSpec spec) {
         this.history = history;
         this.spec = spec;
-        this.heardTo = spec.startRevision() - 1;
+        this.reportedRevision = spec.startRevision() - 1;
         this.id = history.watchOpened(client.node(), spec);
         this.stream = client.watches().watch(this);
     }
@@ -39,8 +39,8 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
     }
 
     /** Returns the revision up to which the watch has delivered all events. */
-    public synchronized long heardTo() {
-        return heardTo;
+    public synchronized long reportedRevision() {
+        return reportedRevision;
     }
 
     /** Returns the compacted revision if the watch was canceled because of compaction, otherwise 0. */
@@ -48,7 +48,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         return compactedTo;
     }
 
-    public synchronized boolean isOver() {
+    public synchronized boolean hasEnded() {
         return ended;
     }
 
@@ -62,7 +62,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
     }
 
     /** Requests a progress notification. */
-    public void askProgress() {
+    public void requestProgress() {
         send(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
@@ -75,7 +75,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
     }
 
     /** Stops recording this watch, at the end of the run. */
-    public synchronized void leave() {
+    public synchronized void stopRecording() {
         ended = true;
     }
 
@@ -110,11 +110,12 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         if (ended) {
             return;
         }
-        List<KeyEvent> events =
-                message.getEventsList().stream().map(EtcdAnswers::event).toList();
+        List<RecordedEvent> events =
+                message.getEventsList().stream().map(EtcdResponses::event).toList();
         history.heard(id, revision, events, message.getFragment());
         if (!message.getFragment()) {
-            heardTo = Math.max(heardTo, events.get(events.size() - 1).revision());
+            reportedRevision =
+                    Math.max(reportedRevision, events.get(events.size() - 1).revision());
         }
     }
 
@@ -125,7 +126,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         history.heard(id, kind, revision, 0);
         created = true;
         if (kind == Kind.PROGRESS) {
-            heardTo = Math.max(heardTo, revision);
+            reportedRevision = Math.max(reportedRevision, revision);
         }
     }
 

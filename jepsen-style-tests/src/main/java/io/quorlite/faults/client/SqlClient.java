@@ -48,7 +48,7 @@ public final class SqlClient implements AutoCloseable {
                 return;
             } catch (SQLException e) {
                 last = e;
-                leave(e);
+                handleFailure(e);
             }
         }
         throw new IllegalStateException("no database after " + TRIES_MAX + " tries", last);
@@ -59,26 +59,27 @@ public final class SqlClient implements AutoCloseable {
      * acknowledged.
      */
     public @Nullable Response transact(WorkloadRequest request, Work work) throws InterruptedException {
-        worker.beginAtTurn(request);
+        worker.beginRateLimited(request);
         Connection open;
         Response response;
         try {
             open = connected(false);
             response = work.on(open);
         } catch (SQLException e) {
-            worker.fail("not committed: " + told(e)); // no commit was requested, so it has failed whatever the SQLState
-            leave(e);
+            worker.fail(
+                    "not committed: " + describe(e)); // no commit was requested, so it has failed whatever the SQLState
+            handleFailure(e);
             return null;
         }
         try {
             open.commit();
         } catch (SQLException e) {
             if (OUTCOME_UNKNOWN.equals(e.getSQLState())) {
-                worker.lose("commit: " + told(e));
+                worker.markUnknown("commit: " + describe(e));
             } else {
-                worker.fail("commit: " + told(e));
+                worker.fail("commit: " + describe(e));
             }
-            leave(e);
+            handleFailure(e);
             return null;
         }
         worker.succeed(response);
@@ -87,13 +88,13 @@ public final class SqlClient implements AutoCloseable {
 
     /** Runs a read-only statement in auto-commit mode and records the operation. Returns null if it failed. */
     public @Nullable Response read(WorkloadRequest request, Work work) throws InterruptedException {
-        worker.beginAtTurn(request);
+        worker.beginRateLimited(request);
         Response response;
         try {
             response = work.on(connected(true));
         } catch (SQLException e) {
-            worker.fail(told(e));
-            leave(e);
+            worker.fail(describe(e));
+            handleFailure(e);
             return null;
         }
         worker.succeed(response);
@@ -101,7 +102,7 @@ public final class SqlClient implements AutoCloseable {
     }
 
     /** Retries a {@link #read} on the worker's current node until it succeeds or the attempts run out. */
-    public void readHere(WorkloadRequest request, Work work) throws InterruptedException {
+    public void readOnCurrentNode(WorkloadRequest request, Work work) throws InterruptedException {
         int here = worker.node();
         for (int i = 0; i < TRIES_MAX && read(request, work) == null; i++) {
             worker.goTo(here);
@@ -122,14 +123,14 @@ public final class SqlClient implements AutoCloseable {
         return open;
     }
 
-    private void leave(SQLException failure) throws InterruptedException {
-        if (!CONFLICT.equals(failure.getSQLState()) || !isUndone()) {
+    private void handleFailure(SQLException failure) throws InterruptedException {
+        if (!CONFLICT.equals(failure.getSQLState()) || !tryRollback()) {
             close();
-            worker.moveOn();
+            worker.switchNode();
         }
     }
 
-    private boolean isUndone() {
+    private boolean tryRollback() {
         try {
             if (connection != null) {
                 connection.rollback();
@@ -140,7 +141,7 @@ public final class SqlClient implements AutoCloseable {
         }
     }
 
-    private static String told(SQLException e) {
+    private static String describe(SQLException e) {
         return e.getSQLState() + " " + e.getMessage();
     }
 

@@ -1,9 +1,9 @@
 package io.quorlite.faults.client;
 
 import io.grpc.StatusRuntimeException;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.Outcome;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WorkloadRequest;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * unknown outcome it continues under a new process number, on a random node. Not thread-safe.
  */
 public final class Worker implements AutoCloseable {
-    private static final int REST_MILLIS_MAX = 200;
+    private static final int BACKOFF_MILLIS_MAX = 200;
     private static final int SET_UP_RETRIES = 50;
 
     private final HistoryRecorder history;
@@ -36,20 +36,20 @@ public final class Worker implements AutoCloseable {
         NodeClient client(int node);
 
         /** Blocks until the rate limit that all workers share allows another call. */
-        void awaitTurn() throws InterruptedException;
+        void awaitPermit() throws InterruptedException;
     }
 
     /** The outcome of a call, with its response or its failure. */
     public record Result(
-            Outcome outcome,
+            CallOutcome outcome,
             @Nullable Response response,
             @Nullable Failure failure) {
         public boolean isOk() {
-            return outcome == Outcome.OK;
+            return outcome == CallOutcome.OK;
         }
 
         public boolean isInfo() {
-            return outcome == Outcome.INFO;
+            return outcome == CallOutcome.INFO;
         }
 
         /** Returns the response. The call must have succeeded. */
@@ -111,18 +111,18 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Switches to a random node and backs off briefly, because calls to a stopped node fail immediately. */
-    void moveOn() throws InterruptedException {
+    void switchNode() throws InterruptedException {
         node = random.nextInt(cluster.size());
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(REST_MILLIS_MAX));
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(BACKOFF_MILLIS_MAX));
     }
 
     /** Makes and records one call, subject to the rate limit. */
     public Result call(StoreRequest request) throws InterruptedException {
-        cluster.awaitTurn();
+        cluster.awaitPermit();
         Result result = callNow(request, deadline);
         if (result.failure() != null && result.failure().kind() == Failure.Kind.REFUSED) {
             TimeUnit.MILLISECONDS.sleep(
-                    random.nextInt(REST_MILLIS_MAX)); // back off: calls to a stopped node fail immediately
+                    random.nextInt(BACKOFF_MILLIS_MAX)); // back off: calls to a stopped node fail immediately
         }
         return result;
     }
@@ -143,9 +143,9 @@ public final class Worker implements AutoCloseable {
         try {
             Response response = client.call(request, limit);
             history.ok(process, response);
-            return new Result(Outcome.OK, response, null);
+            return new Result(CallOutcome.OK, response, null);
         } catch (StatusRuntimeException e) {
-            return ended(Ending.of(request, e));
+            return ended(ErrorOutcome.of(request, e));
         }
     }
 
@@ -158,8 +158,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Waits for the rate limit, then records the start of a workload operation that makes no store calls. */
-    void beginAtTurn(WorkloadRequest request) throws InterruptedException {
-        cluster.awaitTurn();
+    void beginRateLimited(WorkloadRequest request) throws InterruptedException {
+        cluster.awaitPermit();
         begin(request);
     }
 
@@ -174,7 +174,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Records that the workload operation's outcome is unknown. */
-    public void lose(String why) {
+    public void markUnknown(String why) {
         history.unknown(workloadProcess, new Failure(Failure.Kind.NO_ANSWER, why));
         workloadProcess = -1;
     }
@@ -183,7 +183,7 @@ public final class Worker implements AutoCloseable {
     public void endLike(Result call) {
         String why = call.failure() == null ? "" : call.failure().message();
         if (call.isInfo()) {
-            lose(why);
+            markUnknown(why);
         } else {
             fail(why);
         }
@@ -194,8 +194,8 @@ public final class Worker implements AutoCloseable {
         sql.close();
     }
 
-    private Result ended(Ending ending) {
-        boolean unknown = ending.outcome() == Outcome.INFO;
+    private Result ended(ErrorOutcome ending) {
+        boolean unknown = ending.outcome() == CallOutcome.INFO;
         if (unknown) {
             history.unknown(process, ending.failure());
             process = history.newProcess();

@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import io.grpc.StatusRuntimeException;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.NodeProcess;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.client.ClientKeys;
@@ -68,31 +68,31 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
 
     private final Plan plan;
     private final @Nullable PeerNetwork network;
-    private final @Nullable Joining joining;
+    private final @Nullable MembershipCommands joining;
     private final Path home;
     private final Path wallClocks;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<NodeClient> clients = new ArrayList<>();
     private final List<@Nullable LoopDisk> disks = new ArrayList<>();
     private final List<WallClock> clocks = new ArrayList<>();
-    private final Turns turns;
-    private final Thread endedEarly = new Thread(this::stopAll, "stop-cluster");
+    private final RateLimiter turns;
+    private final Thread shutdownHook = new Thread(this::stopAll, "stop-cluster");
 
     public FaultCluster(Plan plan) throws IOException, InterruptedException {
         this.plan = plan;
-        this.turns = new Turns(plan.rate());
+        this.turns = new RateLimiter(plan.rate());
         wallClocks = plan.clocks() ? WallClock.compile(plan.folder()) : plan.folder();
-        Runtime.getRuntime().addShutdownHook(endedEarly);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         home = plan.usesSockets() ? temporaryHome() : plan.folder().resolve("data");
         if (plan.joining()) {
             network = null;
-            String addresses = Joining.drawNetwork();
+            String addresses = MembershipCommands.randomNetwork();
             for (int i = 0; i < plan.nodes(); i++) {
                 NodeProcess node = add(plan.options());
                 ClientKeys keys = new ClientKeys(node.dataDirectory().resolve("pki"));
-                clients.add(new NodeClient(name(i), Joining.address(addresses, i), CLIENT_PORT, keys));
+                clients.add(new NodeClient(name(i), MembershipCommands.address(addresses, i), CLIENT_PORT, keys));
             }
-            joining = new Joining(plan.launcher(), plan.folder().resolve("logs"), nodes, addresses);
+            joining = new MembershipCommands(plan.launcher(), plan.folder().resolve("logs"), nodes, addresses);
         } else {
             joining = null;
             network = staticMembers();
@@ -184,7 +184,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     }
 
     @Override
-    public void awaitTurn() throws InterruptedException {
+    public void awaitPermit() throws InterruptedException {
         turns.await();
     }
 
@@ -209,7 +209,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      *
      * @throws IllegalStateException if the membership is static
      */
-    public Joining joining() {
+    public MembershipCommands joining() {
         if (joining == null) {
             throw new IllegalStateException("the members of this cluster are fixed");
         }
@@ -217,7 +217,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     }
 
     /** Runs a {@code node-agent} command against the admin socket of a node. The command fails if that node is down. */
-    public Command command(int node, List<String> words) throws InterruptedException {
+    public CommandResult command(int node, List<String> words) throws InterruptedException {
         Path directory = nodes.get(node).dataDirectory();
         List<String> all = new ArrayList<>(words);
         all.addAll(List.of(
@@ -228,7 +228,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
                 "--timeout",
                 "10s"));
         try {
-            return Command.run(
+            return CommandResult.run(
                     plan.launcher(),
                     Files.createDirectories(plan.folder().resolve("logs/commands")),
                     all.toArray(String[]::new));
@@ -258,7 +258,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     /** Starts all stopped nodes. The first call creates the cluster; later calls also rejoin removed members. */
     public void startAll() throws IOException, InterruptedException {
         if (joining != null && !joining.isMember(0) && !joining.isMember(1)) {
-            joining.found();
+            joining.bootstrap();
         }
         for (NodeProcess node : nodes) {
             start(nodes.indexOf(node));
@@ -269,7 +269,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     public void start(int node) throws IOException, InterruptedException {
         if (joining != null && !joining.isMember(node)) {
             joining.rejoin(node);
-            clients.get(node).renew();
+            clients.get(node).reconnect();
         } else if (!nodes.get(node).isAlive()) {
             nodes.get(node).start();
         }
@@ -282,7 +282,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         } catch (AssertionError e) {
             return false;
         }
-        clients.get(node).renew();
+        clients.get(node).reconnect();
         return true;
     }
 
@@ -370,6 +370,6 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
             network.close();
         }
         stopAll();
-        Runtime.getRuntime().removeShutdownHook(endedEarly);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

@@ -24,7 +24,7 @@ public final class PeerNetwork implements AutoCloseable {
     private static final int TO_OFFSET = 24;
 
     private final LinkRules rules;
-    private final List<ServerSocket> doors = new ArrayList<>();
+    private final List<ServerSocket> listeners = new ArrayList<>();
     private final List<Integer> targets;
     /** Node indexes by member id, learned from the hello messages that each member receives. */
     private final Map<Long, Integer> members = new ConcurrentHashMap<>();
@@ -42,7 +42,7 @@ public final class PeerNetwork implements AutoCloseable {
         this.rules = new LinkRules(targets.size());
         for (int i = 0; i < targets.size(); i++) {
             ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-            doors.add(door);
+            listeners.add(door);
             int member = i;
             start("peer-door-" + i, () -> acceptAll(door, member));
         }
@@ -50,7 +50,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     /** Returns the proxy port through which peers reach {@code member}. */
     public int port(int member) {
-        return doors.get(member).getLocalPort();
+        return listeners.get(member).getLocalPort();
     }
 
     public LinkRules rules() {
@@ -136,7 +136,7 @@ public final class PeerNetwork implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed = true;
-        for (ServerSocket door : doors) {
+        for (ServerSocket door : listeners) {
             door.close();
         }
         rules.heal();

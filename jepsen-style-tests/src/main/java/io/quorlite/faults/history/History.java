@@ -37,7 +37,7 @@ public final class History {
         return lines;
     }
 
-    /** Returns all calls in invocation order. Calls that never returned have the outcome {@link Outcome#INFO}. */
+    /** Returns all calls in invocation order. Calls that never returned have the outcome {@link CallOutcome#INFO}. */
     public List<Operation> operations() {
         return operations;
     }
@@ -104,7 +104,7 @@ public final class History {
                     line.nanos(),
                     Operation.NEVER,
                     Long.MAX_VALUE,
-                    Outcome.INFO,
+                    CallOutcome.INFO,
                     null,
                     null));
         }
@@ -114,7 +114,7 @@ public final class History {
             if (position == null || position == CLOSED) {
                 throw malformed(line, "process has no call outstanding");
             }
-            boolean unknown = line.outcome() == Outcome.INFO;
+            boolean unknown = line.outcome() == CallOutcome.INFO;
             if (unknown) {
                 outstanding.put(line.process(), CLOSED);
             }

@@ -15,17 +15,17 @@ public sealed interface HistoryLine {
             implements HistoryLine {}
 
     /** The invocation of a call, recorded before the request is sent. */
-    record Invoked(long nanos, int process, String node, Request request) implements HistoryLine {}
+    record Invoked(long nanos, int process, String node, RecordedRequest request) implements HistoryLine {}
 
     /** The completion of a process's call, with a response if it succeeded and a failure otherwise. */
     record Completed(
             long nanos,
             int process,
-            Outcome outcome,
+            CallOutcome outcome,
             @Nullable Response response,
             @Nullable Failure failure) implements HistoryLine {
         public Completed {
-            if ((outcome == Outcome.OK) != (response != null) || (response == null) == (failure == null)) {
+            if ((outcome == CallOutcome.OK) != (response != null) || (response == null) == (failure == null)) {
                 throw new IllegalArgumentException(outcome + " with " + response + " and " + failure);
             }
         }
@@ -48,7 +48,7 @@ public sealed interface HistoryLine {
             long revision,
             long compactRevision,
             boolean fragment,
-            List<KeyEvent> events)
+            List<RecordedEvent> events)
             implements HistoryLine {
         /** The type of a watch message. */
         public enum Kind {

@@ -69,26 +69,26 @@ public final class HistoryRecorder implements Closeable {
         return processes.size() - 1;
     }
 
-    public synchronized void invoked(int process, String node, Request request) {
+    public synchronized void invoked(int process, String node, RecordedRequest request) {
         move(process, State.IDLE, State.CALLING);
         write(now -> new HistoryLine.Invoked(now, process, node, request));
     }
 
     public synchronized void ok(int process, Response response) {
         move(process, State.CALLING, State.IDLE);
-        write(now -> new HistoryLine.Completed(now, process, Outcome.OK, response, null));
+        write(now -> new HistoryLine.Completed(now, process, CallOutcome.OK, response, null));
     }
 
     /** Records that the call had no effect and never will. */
     public synchronized void failed(int process, Failure failure) {
         move(process, State.CALLING, State.IDLE);
-        write(now -> new HistoryLine.Completed(now, process, Outcome.FAIL, null, failure));
+        write(now -> new HistoryLine.Completed(now, process, CallOutcome.FAIL, null, failure));
     }
 
     /** Records that the call's outcome is unknown. The process must make no more calls. */
     public synchronized void unknown(int process, Failure failure) {
         move(process, State.CALLING, State.OVER);
-        write(now -> new HistoryLine.Completed(now, process, Outcome.INFO, null, failure));
+        write(now -> new HistoryLine.Completed(now, process, CallOutcome.INFO, null, failure));
     }
 
     /** Records that a watch is about to be requested, and returns its id for {@link #heard}. */
@@ -99,7 +99,7 @@ public final class HistoryRecorder implements Closeable {
     }
 
     /** Records a watch message with events. */
-    public void heard(int watch, long revision, List<KeyEvent> events, boolean fragment) {
+    public void heard(int watch, long revision, List<RecordedEvent> events, boolean fragment) {
         write(now -> new HistoryLine.WatchHeard(
                 now, watch, HistoryLine.WatchHeard.Kind.EVENTS, revision, 0, fragment, events));
     }

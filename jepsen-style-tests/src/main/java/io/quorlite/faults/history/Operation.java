@@ -15,27 +15,27 @@ import org.jspecify.annotations.Nullable;
 public record Operation(
         int process,
         String node,
-        Request request,
+        RecordedRequest request,
         int callIndex,
         long callNanos,
         int returnIndex,
         long returnNanos,
-        Outcome outcome,
+        CallOutcome outcome,
         @Nullable Response response,
         @Nullable Failure failure) {
     /** The return index of a call of unknown outcome, which may take effect at any time after its invocation. */
     public static final int NEVER = Integer.MAX_VALUE;
 
     public boolean isOk() {
-        return outcome == Outcome.OK;
+        return outcome == CallOutcome.OK;
     }
 
     public boolean isInfo() {
-        return outcome == Outcome.INFO;
+        return outcome == CallOutcome.INFO;
     }
 
     public boolean isFail() {
-        return outcome == Outcome.FAIL;
+        return outcome == CallOutcome.FAIL;
     }
 
     /** Returns the response. The call must have succeeded. */

@@ -14,21 +14,21 @@ public sealed interface Response {
     }
 
     /** The response to a put. */
-    record PutResult(long revision, @Nullable KeyValue prevKv) implements Response {}
+    record PutResult(long revision, @Nullable RecordedKeyValue prevKv) implements Response {}
 
     /**
      * The response to a range read.
      *
      * @param count the number of matching keys, regardless of the limit
      */
-    record RangeResult(long revision, List<KeyValue> kvs, long count, boolean more) implements Response {
+    record RangeResult(long revision, List<RecordedKeyValue> kvs, long count, boolean more) implements Response {
         public RangeResult {
             kvs = List.copyOf(kvs);
         }
     }
 
     /** The response to a delete. */
-    record DeleteResult(long revision, long deleted, List<KeyValue> prevKvs) implements Response {
+    record DeleteResult(long revision, long deleted, List<RecordedKeyValue> prevKvs) implements Response {
         public DeleteResult {
             prevKvs = List.copyOf(prevKvs);
         }

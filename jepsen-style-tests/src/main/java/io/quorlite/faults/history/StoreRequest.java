@@ -3,7 +3,7 @@ package io.quorlite.faults.history;
 import java.util.List;
 
 /** One call of the etcd API. Immutable. */
-public sealed interface StoreRequest extends Request {
+public sealed interface StoreRequest extends RecordedRequest {
     /** A put of one key. */
     record Put(String key, String value, long lease, boolean prevKv) implements StoreRequest {
         public Put(String key, String value) {
@@ -18,18 +18,19 @@ public sealed interface StoreRequest extends Request {
      * @param limit the maximum number of keys, or 0 for no limit
      * @param serializable whether the node may respond from its local, possibly stale state
      */
-    record Range(KeyRange range, long revision, long limit, boolean serializable, boolean countOnly)
+    record Range(RecordedRange range, long revision, long limit, boolean serializable, boolean countOnly)
             implements StoreRequest {
-        public Range(KeyRange range) {
+        public Range(RecordedRange range) {
             this(range, 0, 0, false, false);
         }
     }
 
     /** A delete of a key range. */
-    record DeleteRange(KeyRange range, boolean prevKv) implements StoreRequest {}
+    record DeleteRange(RecordedRange range, boolean prevKv) implements StoreRequest {}
 
     /** A transaction that runs {@code success} if all comparisons hold, and {@code failure} otherwise. */
-    record Txn(List<Compare> compares, List<StoreRequest> success, List<StoreRequest> failure) implements StoreRequest {
+    record Txn(List<TxnCondition> compares, List<StoreRequest> success, List<StoreRequest> failure)
+            implements StoreRequest {
         public Txn {
             compares = List.copyOf(compares);
             success = List.copyOf(success);

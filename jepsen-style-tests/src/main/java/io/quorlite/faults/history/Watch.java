@@ -14,7 +14,7 @@ public record Watch(int id, String node, WatchSpec spec, int openedIndex, List<M
             return heard.kind() == kind;
         }
 
-        public List<KeyEvent> events() {
+        public List<RecordedEvent> events() {
             return heard.events();
         }
 
@@ -30,7 +30,7 @@ public record Watch(int id, String node, WatchSpec spec, int openedIndex, List<M
     }
 
     /** Returns all events that the watch received, in order. */
-    public List<KeyEvent> events() {
+    public List<RecordedEvent> events() {
         return messages.stream().flatMap(message -> message.events().stream()).toList();
     }
 

@@ -7,11 +7,11 @@ package io.quorlite.faults.history;
  * @param fragment whether a revision's events may be split over several messages, of which all but the last are marked
  */
 public record WatchSpec(
-        KeyRange range, long startRevision, boolean prevKv, boolean noPut, boolean noDelete, boolean fragment) {
+        RecordedRange range, long startRevision, boolean prevKv, boolean noPut, boolean noDelete, boolean fragment) {
     /** A watch on all keys from revision 1, with previous values. */
-    public static final WatchSpec EVERYTHING = new WatchSpec(KeyRange.ALL, 1, true, false, false, false);
+    public static final WatchSpec EVERYTHING = new WatchSpec(RecordedRange.ALL, 1, true, false, false, false);
 
-    public boolean wants(KeyEvent event) {
+    public boolean wants(RecordedEvent event) {
         return range.contains(event.key()) && !(event.isDelete() ? noDelete : noPut);
     }
 

@@ -3,7 +3,7 @@ package io.quorlite.faults.history;
 import java.util.List;
 
 /** A workload-level operation, such as a bank transfer. Immutable. */
-public sealed interface WorkloadRequest extends Request {
+public sealed interface WorkloadRequest extends RecordedRequest {
     /** An addition to a set. The element is unique within the run. */
     record SetAdd(String set, String element) implements WorkloadRequest {}
 

@@ -85,14 +85,14 @@ final class ReadMutants {
     static final class CountHigh {
         @Advice.OnMethodEnter
         static void count(@Advice.Argument(value = 4, readOnly = false) RangeSink<?> sink) {
-            sink = new CrookedSink<>(sink, 0, 1);
+            sink = new FalsifyingSink<>(sink, 0, 1);
         }
     }
 
     static final class HeaderHigh {
         @Advice.OnMethodEnter
         static void raise(@Advice.Argument(value = 4, readOnly = false) RangeSink<?> sink) {
-            sink = new CrookedSink<>(sink, 1, 0);
+            sink = new FalsifyingSink<>(sink, 1, 0);
         }
     }
 }

@@ -117,7 +117,7 @@ final class WatchMutants {
     static final class DeletionUntold {
         @Advice.OnMethodEnter
         static void leaveOut(@Advice.Argument(value = 1, readOnly = false) List<KeyEvent> events) {
-            events = Untold.withoutDeletions(events);
+            events = EventFilter.withoutDeletions(events);
         }
     }
 

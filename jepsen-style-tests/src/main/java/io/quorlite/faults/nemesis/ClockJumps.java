@@ -10,18 +10,18 @@ import java.util.Random;
  * unaffected.
  */
 final class ClockJumps implements Fault {
-    private record Wrong(String words, Duration offset, double speed) {
-        static Wrong by(long seconds) {
-            return new Wrong((seconds > 0 ? "+" : "") + seconds + " s", Duration.ofSeconds(seconds), 1);
+    private record Skew(String words, Duration offset, double speed) {
+        static Skew by(long seconds) {
+            return new Skew((seconds > 0 ? "+" : "") + seconds + " s", Duration.ofSeconds(seconds), 1);
         }
 
-        static Wrong at(double speed) {
-            return new Wrong("x" + speed, Duration.ZERO, speed);
+        static Skew at(double speed) {
+            return new Skew("x" + speed, Duration.ZERO, speed);
         }
     }
 
-    private static final List<Wrong> CLOCKS =
-            List.of(Wrong.by(-600), Wrong.by(600), Wrong.by(-5), Wrong.by(5), Wrong.at(2), Wrong.at(0.5));
+    private static final List<Skew> CLOCKS =
+            List.of(Skew.by(-600), Skew.by(600), Skew.by(-5), Skew.by(5), Skew.at(2), Skew.at(0.5));
 
     private final FaultCluster cluster;
 
@@ -34,7 +34,7 @@ final class ClockJumps implements Fault {
         StringBuilder what = new StringBuilder();
         for (int member = 0; member < cluster.size(); member++) {
             if (random.nextBoolean()) {
-                Wrong wrong = CLOCKS.get(random.nextInt(CLOCKS.size()));
+                Skew wrong = CLOCKS.get(random.nextInt(CLOCKS.size()));
                 cluster.clock(member).set(wrong.offset(), wrong.speed());
                 what.append(what.isEmpty() ? "" : ", ")
                         .append(FaultCluster.name(member))

@@ -29,17 +29,17 @@ public enum FaultKind {
     MUTE(cluster -> new Partition(cluster, Partition.Shape.MUTE)),
     SLOW_LINKS(SlowLinks::new),
     RESETS(Resets::new),
-    TORN_TAIL(cluster -> new Damage(cluster, Damage.Kind.TORN_TAIL)),
-    FLIP_LOG_HEAD(cluster -> new Damage(cluster, Damage.Kind.LOG_HEAD)),
-    FLIP_LOG_MIDDLE(cluster -> new Damage(cluster, Damage.Kind.LOG_MIDDLE)),
-    FLIP_VOTE(cluster -> new Damage(cluster, Damage.Kind.VOTE)),
-    FLIP_SNAPSHOT(cluster -> new Damage(cluster, Damage.Kind.SNAPSHOT)),
-    FLIP_DATABASE(cluster -> new Damage(cluster, Damage.Kind.DATABASE)),
+    TORN_TAIL(cluster -> new Corruption(cluster, Corruption.Kind.TORN_TAIL)),
+    FLIP_LOG_HEAD(cluster -> new Corruption(cluster, Corruption.Kind.LOG_HEAD)),
+    FLIP_LOG_MIDDLE(cluster -> new Corruption(cluster, Corruption.Kind.LOG_MIDDLE)),
+    FLIP_VOTE(cluster -> new Corruption(cluster, Corruption.Kind.VOTE)),
+    FLIP_SNAPSHOT(cluster -> new Corruption(cluster, Corruption.Kind.SNAPSHOT)),
+    FLIP_DATABASE(cluster -> new Corruption(cluster, Corruption.Kind.DATABASE)),
     POWER_ONE(cluster -> new PowerLoss(cluster, Targets.ONE), Need.DISKS),
     POWER_MAJORITY(cluster -> new PowerLoss(cluster, Targets.MAJORITY), Need.DISKS),
     POWER_ALL(cluster -> new PowerLoss(cluster, Targets.ALL), Need.DISKS),
-    DISK_FULL_ONE(cluster -> new FullDisk(cluster, Targets.ONE), Need.DISKS),
-    DISK_FULL_ALL(cluster -> new FullDisk(cluster, Targets.ALL), Need.DISKS),
+    DISK_FULL_ONE(cluster -> new FullDiskFault(cluster, Targets.ONE), Need.DISKS),
+    DISK_FULL_ALL(cluster -> new FullDiskFault(cluster, Targets.ALL), Need.DISKS),
     FSYNC_SLOW(
             cluster -> new Syscalls(cluster, Targets.LEADER, "fsync,fdatasync", "delay_enter=100000"), Need.SYSCALLS),
     FSYNC_FAILS(cluster -> new Syscalls(cluster, Targets.ONE, "fsync,fdatasync", "error=EIO:when=5+20"), Need.SYSCALLS),
@@ -47,7 +47,7 @@ public enum FaultKind {
     CLOCK(ClockJumps::new, Need.CLOCKS),
     MEMBERS(MemberChurn::new);
 
-    private static final Set<FaultKind> DAMAGES =
+    private static final Set<FaultKind> CORRUPTIONS =
             EnumSet.of(TORN_TAIL, FLIP_LOG_HEAD, FLIP_LOG_MIDDLE, FLIP_VOTE, FLIP_SNAPSHOT, FLIP_DATABASE);
     private static final Set<FaultKind> LINKS = EnumSet.of(
             PARTITION_ONE, PARTITION_LEADER, PARTITION_HALVES, PARTITION_RING, DEAF, MUTE, SLOW_LINKS, RESETS);
@@ -103,12 +103,12 @@ public enum FaultKind {
 
     /** Returns whether the fault corrupts data, so that a node may legitimately refuse to start. */
     public boolean mayDisable() {
-        return DAMAGES.contains(this);
+        return CORRUPTIONS.contains(this);
     }
 
     /** Returns patterns of the log lines that this fault can cause. */
     public List<Pattern> expectedInLogs() {
-        return DAMAGES.contains(this) || IO_ERRORS.contains(this) || needs.contains(Need.DISKS)
+        return CORRUPTIONS.contains(this) || IO_ERRORS.contains(this) || needs.contains(Need.DISKS)
                 ? List.of(Pattern.compile("(?i)error|exception|fatal|corrupt|damage|i/o|space"))
                 : List.of();
     }

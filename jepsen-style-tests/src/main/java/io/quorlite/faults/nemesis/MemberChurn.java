@@ -14,7 +14,7 @@ import java.util.Random;
 final class MemberChurn implements Fault {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(5);
 
-    private enum Deed {
+    private enum Change {
         REMOVE,
         REMOVE_LEADER,
         DEMOTE,
@@ -22,7 +22,7 @@ final class MemberChurn implements Fault {
     }
 
     private final FaultCluster cluster;
-    private Deed deed = Deed.REMOVE;
+    private Change change = Change.REMOVE;
     private int hit;
 
     MemberChurn(FaultCluster cluster) {
@@ -31,22 +31,22 @@ final class MemberChurn implements Fault {
 
     @Override
     public String begin(Random random) throws IOException, InterruptedException {
-        deed = Deed.values()[random.nextInt(Deed.values().length)];
+        change = Change.values()[random.nextInt(Change.values().length)];
         hit = random.nextInt(cluster.size());
-        if (deed == Deed.REMOVE_LEADER) {
+        if (change == Change.REMOVE_LEADER) {
             int leader = cluster.awaitLeader(LEADER_LIMIT);
             hit = leader < 0 ? hit : leader;
         }
         boolean done = cluster.joining().isMember(hit) && begin();
-        return deed.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + FaultCluster.name(hit)
+        return change.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + FaultCluster.name(hit)
                 + (done ? "" : ": refused");
     }
 
     private boolean begin() throws IOException, InterruptedException {
-        return switch (deed) {
+        return switch (change) {
             case REMOVE, REMOVE_LEADER -> cluster.joining().remove(hit);
-            case DEMOTE -> cluster.joining().tell("demote", hit);
-            case MOVE_LEADER -> cluster.joining().tell("move-leader", hit);
+            case DEMOTE -> cluster.joining().runFor("demote", hit);
+            case MOVE_LEADER -> cluster.joining().runFor("move-leader", hit);
         };
     }
 
@@ -56,8 +56,8 @@ final class MemberChurn implements Fault {
      */
     @Override
     public void end() throws IOException, InterruptedException {
-        if (deed == Deed.DEMOTE) {
-            cluster.joining().tell("promote", hit, "--auto");
+        if (change == Change.DEMOTE) {
+            cluster.joining().runFor("promote", hit, "--auto");
         } else if (!cluster.joining().isMember(hit)) {
             cluster.tryRejoin(hit);
         }

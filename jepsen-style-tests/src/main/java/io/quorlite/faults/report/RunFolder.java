@@ -2,7 +2,7 @@ package io.quorlite.faults.report;
 
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.HistoryReader;
+import io.quorlite.faults.history.HistoryFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public record RunFolder(Path path) {
 
     /** Reads the history that was recorded. */
     public History readHistory() throws IOException {
-        return HistoryReader.read(history());
+        return HistoryFileReader.read(history());
     }
 
     /** Writes {@code results.json} and {@code report.html}. */

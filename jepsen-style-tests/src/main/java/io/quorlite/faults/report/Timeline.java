@@ -1,9 +1,9 @@
 package io.quorlite.faults.report;
 
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.Operation;
-import io.quorlite.faults.history.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,7 +84,7 @@ record Timeline(
     }
 
     /** Returns the outcome's index in the script's colour table. */
-    private static int place(Outcome outcome) {
+    private static int place(CallOutcome outcome) {
         return switch (outcome) {
             case OK -> 0;
             case FAIL -> 1;

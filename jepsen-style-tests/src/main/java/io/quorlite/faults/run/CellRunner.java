@@ -83,15 +83,15 @@ final class CellRunner {
             if (valid) {
                 Folders.remove(folder.resolve("data")); // only needed to debug a failure
             }
-            tell(cell, result, folder);
+            report(cell, result, folder);
             return valid;
         } catch (IOException | RuntimeException | AssertionError e) {
-            tellBroken(cell, e, folder);
+            reportHarnessFailure(cell, e, folder);
             return false;
         }
     }
 
-    private synchronized void tell(Cell cell, Result result, Path folder) throws IOException {
+    private synchronized void report(Cell cell, Result result, Path folder) throws IOException {
         ledger.add(result);
         print.println(result.line());
         if (result.kind() != Verdict.Kind.VALID) {
@@ -101,7 +101,7 @@ final class CellRunner {
         print.flush();
     }
 
-    private synchronized void tellBroken(Cell cell, Throwable reason, Path folder) {
+    private synchronized void reportHarnessFailure(Cell cell, Throwable reason, Path folder) {
         print.println("BROKEN   " + cell + "  the harness failed: " + reason + "   left in " + folder);
         reason.printStackTrace(print);
         print.flush();

@@ -161,7 +161,7 @@ public final class Faults implements Callable<Integer> {
             if (missing != null) {
                 print.println("SKIPPED  " + cell + "  cannot be done here: " + missing);
                 passed &= matrix != null && !strict;
-            } else if (!Matrix.inPieces(matrix) || !ledger.knowsValid(cell)) {
+            } else if (!Matrix.isResumable(matrix) || !ledger.knowsValid(cell)) {
                 possible.add(cell);
             }
         }

@@ -4,16 +4,16 @@ import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
-import io.quorlite.faults.workload.Watching;
+import io.quorlite.faults.workload.Watches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The last phase of a run, after recovery: reads and hashes every node, and waits for the watches to catch up. */
 public final class FinalReads {
-    private static final Duration PATIENT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private FinalReads() {}
 
@@ -23,14 +23,14 @@ public final class FinalReads {
      * @return an INVALID verdict for each failed read, and for watches that did not catch up
      */
     public static List<Verdict> take(
-            Worker reader, List<Integer> nodes, Watching watching, long settleSeconds, HistoryRecorder history)
+            Worker reader, List<Integer> nodes, Watches watching, long settleSeconds, HistoryRecorder history)
             throws InterruptedException {
         List<Verdict> missing = new ArrayList<>();
         long revision = 0;
         for (int node : nodes) {
             reader.goTo(node);
             String name = reader.nodeName();
-            Worker.Result read = reader.callNow(new StoreRequest.Range(KeyRange.ALL), PATIENT);
+            Worker.Result read = reader.callNow(new StoreRequest.Range(RecordedRange.ALL), TIMEOUT);
             if (read.isOk()) {
                 revision = Math.max(revision, read.range().revision());
             } else {
@@ -40,9 +40,9 @@ public final class FinalReads {
         }
         for (int node : nodes) {
             reader.goTo(node);
-            reader.callNow(new StoreRequest.Range(KeyRange.ALL, 0, 0, true, false), PATIENT);
+            reader.callNow(new StoreRequest.Range(RecordedRange.ALL, 0, 0, true, false), TIMEOUT);
             reader.goTo(node);
-            reader.callNow(new StoreRequest.HashKv(revision), PATIENT);
+            reader.callNow(new StoreRequest.HashKv(revision), TIMEOUT);
         }
         if (watching.settle(nodes, revision, settleSeconds)) {
             history.phase(HistoryLine.Phase.SETTLED);
@@ -52,7 +52,7 @@ public final class FinalReads {
                     "watches that tell of everything",
                     List.of("after " + settleSeconds + " s some watch had not told of revision " + revision)));
         }
-        watching.leave();
+        watching.stopRecording();
         return missing;
     }
 }

@@ -23,13 +23,13 @@ public final class LeaderLog {
     }
 
     /** Polls every node once. */
-    public void look() {
+    public void poll() {
         for (int node = 0; node < cluster.size(); node++) {
-            look(cluster.client(node));
+            poll(cluster.client(node));
         }
     }
 
-    private void look(NodeClient node) {
+    private void poll(NodeClient node) {
         try {
             StatusResponse status = node.status(DEADLINE);
             if (status.getLeader() == status.getHeader().getMemberId()

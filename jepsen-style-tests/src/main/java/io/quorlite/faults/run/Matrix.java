@@ -73,7 +73,7 @@ final class Matrix {
     }
 
     /** Returns whether the set is resumable, so that cells that are already VALID are skipped. */
-    static boolean inPieces(@Nullable String name) {
+    static boolean isResumable(@Nullable String name) {
         return "full".equals(name) || "soak".equals(name);
     }
 

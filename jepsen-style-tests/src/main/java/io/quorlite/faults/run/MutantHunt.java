@@ -24,7 +24,7 @@ public final class MutantHunt {
      * Verdicts that do not count as a detection: timeouts are shorter for mutants, so a busy machine alone can cause
      * them.
      */
-    private static final Set<String> IMPATIENT = Set.of("recovery", "final-reads", "settling");
+    private static final Set<String> TIMEOUT_VERDICTS = Set.of("recovery", "final-reads", "settling");
 
     private final Path launcher;
     private final Path out;
@@ -100,7 +100,8 @@ public final class MutantHunt {
             Result result = Run.of(cell, mutant, launcher, folder);
             requireChanged(mutant, folder);
             List<Verdict> invalid = result.verdicts().stream()
-                    .filter(verdict -> verdict.kind() == Verdict.Kind.INVALID && !IMPATIENT.contains(verdict.checker()))
+                    .filter(verdict ->
+                            verdict.kind() == Verdict.Kind.INVALID && !TIMEOUT_VERDICTS.contains(verdict.checker()))
                     .toList();
             Folders.remove(folder.resolve("data"));
             if (!invalid.isEmpty() || tries == TRIES_MAX) {

@@ -6,11 +6,11 @@ import io.quorlite.faults.checkers.suite.CheckerSuite;
 import io.quorlite.faults.checkers.suite.Workload;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.cluster.FaultCluster;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.Outcome;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.mutants.AgentJar;
 import io.quorlite.faults.mutants.Mutant;
@@ -22,7 +22,7 @@ import io.quorlite.faults.workload.BankLoad;
 import io.quorlite.faults.workload.Compacting;
 import io.quorlite.faults.workload.Load;
 import io.quorlite.faults.workload.Loads;
-import io.quorlite.faults.workload.Watching;
+import io.quorlite.faults.workload.Watches;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class Run {
 
     private static final long MUTANT_SETTLE_SECONDS = 5;
     /** The interval for rechecking which nodes should be healthy, because a node takes time to detect corruption. */
-    private static final Duration HEALTH_LOOK = Duration.ofSeconds(5);
+    private static final Duration HEALTH_POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final long LEASE_BOUND_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long SEARCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -147,13 +147,13 @@ public final class Run {
         Load load = Loads.of(cell.workload(), cluster);
         Worker first = worker(cluster, history, 0);
         load.setUp(first);
-        Watching watching =
-                new Watching(cluster, history, random(1), ranges(), cell.workload() == Workload.WATCH ? 12 : 4);
-        Crew watchers = new Crew();
-        watchers.start("watches", 100, () -> watching.look(true));
+        Watches watching =
+                new Watches(cluster, history, random(1), ranges(), cell.workload() == Workload.WATCH ? 12 : 4);
+        TaskGroup watchers = new TaskGroup();
+        watchers.start("watches", 100, () -> watching.poll(true));
         LeaderLog leaders = new LeaderLog(cluster, history);
-        watchers.start("leaders", 100, leaders::look);
-        harm(cluster, history, load, watching);
+        watchers.start("leaders", 100, leaders::poll);
+        applyLoadAndFaults(cluster, history, load, watching);
         recover(cluster, history);
         load.settle(first, watching);
         watchers.stop();
@@ -167,10 +167,10 @@ public final class Run {
     }
 
     /** Applies load and faults for the cell's duration. */
-    private void harm(FaultCluster cluster, HistoryRecorder history, Load load, Watching watching)
+    private void applyLoadAndFaults(FaultCluster cluster, HistoryRecorder history, Load load, Watches watching)
             throws IOException, InterruptedException {
         history.phase("load");
-        Crew crew = new Crew();
+        TaskGroup crew = new TaskGroup();
         for (int i = 0; i < WORKERS; i++) {
             Worker worker = worker(cluster, history, 10 + i);
             crew.start("worker-" + i, 0, () -> load.step(worker));
@@ -222,7 +222,7 @@ public final class Run {
     /** Waits a few seconds for the nodes to become healthy. Returns the problem, or null if they are healthy. */
     private @Nullable AssertionError unhealthy(FaultCluster cluster) throws InterruptedException {
         try {
-            cluster.awaitHealth(healthy(cluster), HEALTH_LOOK);
+            cluster.awaitHealth(healthy(cluster), HEALTH_POLL_INTERVAL);
             return null;
         } catch (AssertionError e) {
             return e;
@@ -245,7 +245,7 @@ public final class Run {
         return healthy;
     }
 
-    private void finish(FaultCluster cluster, HistoryRecorder history, Load load, Watching watching)
+    private void finish(FaultCluster cluster, HistoryRecorder history, Load load, Watches watching)
             throws IOException, InterruptedException {
         List<Integer> nodes = healthy(cluster);
         Worker last = worker(cluster, history, 3);
@@ -274,9 +274,9 @@ public final class Run {
         return new Result(
                 cell,
                 verdicts,
-                count(history, Outcome.OK),
-                count(history, Outcome.FAIL),
-                count(history, Outcome.INFO),
+                count(history, CallOutcome.OK),
+                count(history, CallOutcome.FAIL),
+                count(history, CallOutcome.INFO),
                 faults,
                 down,
                 folder);
@@ -286,7 +286,7 @@ public final class Run {
      * Counts the operations with this outcome. Workload operations count only for SQL workloads; other workloads count
      * their store calls.
      */
-    private long count(History history, Outcome outcome) {
+    private long count(History history, CallOutcome outcome) {
         return history.operations().stream()
                 .filter(operation -> cell.workload().isSql() || operation.request() instanceof StoreRequest)
                 .filter(operation -> operation.outcome() == outcome)
@@ -307,23 +307,25 @@ public final class Run {
         return worker;
     }
 
-    private List<KeyRange> ranges() {
+    private List<RecordedRange> ranges() {
         return switch (cell.workload()) {
-            case REGISTER, MEMBERSHIP, HOSTILE -> List.of(KeyRange.prefix("register/"), KeyRange.prefix("register/1"));
-            case RESTORE -> List.of(KeyRange.ALL, KeyRange.prefix(RestoreChecker.WRITTEN));
-            case SET -> List.of(KeyRange.prefix("set/"));
-            case APPEND -> List.of(KeyRange.prefix("list/"), KeyRange.single("list/0-1"));
-            case BANK -> List.of(KeyRange.prefix("bank/"), KeyRange.single("bank/account-1"));
-            case KUBERNETES -> List.of(KeyRange.prefix("/registry/pods/"), KeyRange.prefix("/registry/pods/01"));
+            case REGISTER, MEMBERSHIP, HOSTILE ->
+                List.of(RecordedRange.prefix("register/"), RecordedRange.prefix("register/1"));
+            case RESTORE -> List.of(RecordedRange.ALL, RecordedRange.prefix(RestoreChecker.WRITTEN));
+            case SET -> List.of(RecordedRange.prefix("set/"));
+            case APPEND -> List.of(RecordedRange.prefix("list/"), RecordedRange.single("list/0-1"));
+            case BANK -> List.of(RecordedRange.prefix("bank/"), RecordedRange.single("bank/account-1"));
+            case KUBERNETES ->
+                List.of(RecordedRange.prefix("/registry/pods/"), RecordedRange.prefix("/registry/pods/01"));
             case WATCH ->
                 List.of(
-                        KeyRange.ALL,
-                        KeyRange.prefix("watched/"),
-                        KeyRange.prefix("watched/0"),
-                        KeyRange.single("watched/03"));
-            case LEASE -> List.of(KeyRange.prefix("leased/"));
-            case LOCK -> List.of(KeyRange.prefix("lock/"), KeyRange.single("lock/1"));
-            case SQL_APPEND, SQL_BANK, SQL_REGISTER -> List.of(KeyRange.prefix("beside/"));
+                        RecordedRange.ALL,
+                        RecordedRange.prefix("watched/"),
+                        RecordedRange.prefix("watched/0"),
+                        RecordedRange.single("watched/03"));
+            case LEASE -> List.of(RecordedRange.prefix("leased/"));
+            case LOCK -> List.of(RecordedRange.prefix("lock/"), RecordedRange.single("lock/1"));
+            case SQL_APPEND, SQL_BANK, SQL_REGISTER -> List.of(RecordedRange.prefix("beside/"));
         };
     }
 }

@@ -1,12 +1,12 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
 import io.quorlite.faults.history.ListStep;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class AppendLoad implements Load {
     public void step(Worker worker) throws InterruptedException {
         List<ListStep> steps = lists.steps(worker.random());
         worker.begin(new WorkloadRequest.ListTxn(steps));
-        Map<String, KeyValue> found = new TreeMap<>();
+        Map<String, RecordedKeyValue> found = new TreeMap<>();
         Worker.Result read = read(worker, steps, found);
         if (!read.isOk()) {
             worker.fail("nothing was written: " + read.failure());
@@ -33,10 +33,10 @@ final class AppendLoad implements Load {
         }
     }
 
-    private static Worker.Result read(Worker worker, List<ListStep> steps, Map<String, KeyValue> found)
+    private static Worker.Result read(Worker worker, List<ListStep> steps, Map<String, RecordedKeyValue> found)
             throws InterruptedException {
         List<StoreRequest> reads = named(steps).stream()
-                .<StoreRequest>map(list -> new StoreRequest.Range(KeyRange.single(list)))
+                .<StoreRequest>map(list -> new StoreRequest.Range(RecordedRange.single(list)))
                 .toList();
         Worker.Result read = worker.call(new StoreRequest.Txn(List.of(), reads, List.of()));
         if (read.isOk()) {
@@ -47,12 +47,12 @@ final class AppendLoad implements Load {
         return read;
     }
 
-    private static void write(Worker worker, List<ListStep> steps, Map<String, KeyValue> found)
+    private static void write(Worker worker, List<ListStep> steps, Map<String, RecordedKeyValue> found)
             throws InterruptedException {
         Map<String, List<Long>> written = new TreeMap<>();
         List<ListStep> played = played(steps, found, written);
-        List<Compare> compares = named(steps).stream()
-                .map(list -> Compare.modRevision(
+        List<TxnCondition> compares = named(steps).stream()
+                .map(list -> TxnCondition.modRevision(
                         list, found.containsKey(list) ? found.get(list).modRevision() : 0))
                 .toList();
         List<StoreRequest> puts = new ArrayList<>();
@@ -72,7 +72,7 @@ final class AppendLoad implements Load {
      * {@code written}.
      */
     private static List<ListStep> played(
-            List<ListStep> steps, Map<String, KeyValue> found, Map<String, List<Long>> written) {
+            List<ListStep> steps, Map<String, RecordedKeyValue> found, Map<String, List<Long>> written) {
         List<ListStep> played = new ArrayList<>();
         for (ListStep step : steps) {
             List<Long> now =
@@ -94,7 +94,7 @@ final class AppendLoad implements Load {
         return steps.stream().map(ListStep::key).distinct().sorted().toList();
     }
 
-    private static List<Long> elements(@Nullable KeyValue kv) {
+    private static List<Long> elements(@Nullable RecordedKeyValue kv) {
         return kv == null ? List.of() : Lists.elements(kv.value());
     }
 }

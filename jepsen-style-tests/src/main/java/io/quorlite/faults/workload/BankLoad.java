@@ -1,11 +1,11 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class BankLoad implements Load {
         List<StoreRequest> puts = accounts().stream()
                 .<StoreRequest>map(account -> new StoreRequest.Put(account, Long.toString(EACH)))
                 .toList();
-        StoreRequest.Txn open = new StoreRequest.Txn(List.of(Compare.modRevision(account(0), 0)), puts, List.of());
+        StoreRequest.Txn open = new StoreRequest.Txn(List.of(TxnCondition.modRevision(account(0), 0)), puts, List.of());
         Worker.Result result = worker.call(open);
         while (!result.isOk()) {
             result = worker.call(open);
@@ -65,7 +65,7 @@ public final class BankLoad implements Load {
 
     private static void read(Worker worker) throws InterruptedException {
         worker.begin(new WorkloadRequest.BankRead());
-        Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.prefix(PREFIX)));
+        Worker.Result read = worker.call(new StoreRequest.Range(RecordedRange.prefix(PREFIX)));
         if (!read.isOk()) {
             worker.endLike(read);
             return;
@@ -79,22 +79,26 @@ public final class BankLoad implements Load {
         worker.begin(new WorkloadRequest.BankTransfer(from, to, amount));
         Worker.Result read = worker.call(new StoreRequest.Txn(
                 List.of(),
-                List.of(new StoreRequest.Range(KeyRange.single(from)), new StoreRequest.Range(KeyRange.single(to))),
+                List.of(
+                        new StoreRequest.Range(RecordedRange.single(from)),
+                        new StoreRequest.Range(RecordedRange.single(to))),
                 List.of()));
-        Map<String, KeyValue> found = new TreeMap<>();
+        Map<String, RecordedKeyValue> found = new TreeMap<>();
         if (read.isOk()) {
             for (Response part : read.txn().responses()) {
                 ((Response.RangeResult) part).kvs().forEach(kv -> found.put(kv.key(), kv));
             }
         }
-        KeyValue payer = found.get(from);
-        KeyValue payee = found.get(to);
+        RecordedKeyValue payer = found.get(from);
+        RecordedKeyValue payee = found.get(to);
         if (payer == null || payee == null) {
             worker.fail("not read: " + read.failure());
             return;
         }
         Worker.Result write = worker.call(new StoreRequest.Txn(
-                List.of(Compare.modRevision(from, payer.modRevision()), Compare.modRevision(to, payee.modRevision())),
+                List.of(
+                        TxnCondition.modRevision(from, payer.modRevision()),
+                        TxnCondition.modRevision(to, payee.modRevision())),
                 List.of(
                         new StoreRequest.Put(from, Long.toString(Long.parseLong(payer.value()) - amount)),
                         new StoreRequest.Put(to, Long.toString(Long.parseLong(payee.value()) + amount))),

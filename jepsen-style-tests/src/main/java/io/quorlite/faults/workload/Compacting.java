@@ -1,7 +1,7 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
 
 /** Compacts the store to a revision some distance below the latest. */
@@ -22,15 +22,15 @@ public final class Compacting {
     }
 
     /** Compacts as {@link #step} does, and then reads, hashes and watches at the compacted revision and at its neighbours. */
-    public void stepAndProbe(Watching watching) throws InterruptedException {
+    public void stepAndProbe(Watches watching) throws InterruptedException {
         // A short run never has KEPT_MIN revisions. The watches that record the log have already passed this revision.
-        long compacted = compact(watching.heardByAll() / 4);
+        long compacted = compact(watching.reportedByAll() / 4);
         if (compacted == 0) {
             return;
         }
         watching.watchAround(compacted);
         for (long revision = compacted - 1; revision <= compacted + 1; revision++) {
-            worker.call(new StoreRequest.Range(KeyRange.ALL, revision, PROBED_KEYS, false, false));
+            worker.call(new StoreRequest.Range(RecordedRange.ALL, revision, PROBED_KEYS, false, false));
             worker.call(new StoreRequest.HashKv(revision));
         }
         worker.goToNext();
@@ -39,7 +39,8 @@ public final class Compacting {
 
     /** Compacts to {@code revisionMin} at least. Returns the revision of the acknowledged compaction, or 0 if there was none. */
     private long compact(long revisionMin) throws InterruptedException {
-        Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.single("no-such-key"), 0, 0, true, false));
+        Worker.Result read =
+                worker.call(new StoreRequest.Range(RecordedRange.single("no-such-key"), 0, 0, true, false));
         long revision = read.isOk()
                 ? Math.max(
                         revisionMin,

@@ -1,7 +1,7 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WorkloadRequest;
@@ -46,10 +46,10 @@ final class HostileLoad implements Load {
     }
 
     @Override
-    public void operate(Worker worker, Watching watching) throws InterruptedException {
+    public void operate(Worker worker, Watches watching) throws InterruptedException {
         worker.goToNext();
-        List<StoreRequest> ops =
-                new ArrayList<>(Collections.nCopies(READS_PER_TXN, new StoreRequest.Range(KeyRange.single(LARGE_KEY))));
+        List<StoreRequest> ops = new ArrayList<>(
+                Collections.nCopies(READS_PER_TXN, new StoreRequest.Range(RecordedRange.single(LARGE_KEY))));
         worker.call(new StoreRequest.Txn(List.of(), ops, List.of()));
         ops.add(new StoreRequest.Put("zz/written", ""));
         worker.call(new StoreRequest.Txn(List.of(), ops, List.of()));

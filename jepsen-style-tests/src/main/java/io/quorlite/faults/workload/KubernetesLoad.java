@@ -1,11 +1,11 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import java.util.List;
 
 /** Kubernetes-style load: optimistic creates, updates and deletes, and paginated lists at one revision. */
@@ -24,7 +24,7 @@ final class KubernetesLoad implements Load {
             return;
         }
         String key = PREFIX + String.format("%03d", worker.random().nextInt(OBJECTS));
-        KeyRange single = KeyRange.single(key);
+        RecordedRange single = RecordedRange.single(key);
         Worker.Result read = worker.call(new StoreRequest.Range(single));
         if (!read.isOk()) {
             return;
@@ -35,7 +35,9 @@ final class KubernetesLoad implements Load {
                 ? new StoreRequest.DeleteRange(single, false)
                 : new StoreRequest.Put(key, unique.value());
         Worker.Result written = worker.call(new StoreRequest.Txn(
-                List.of(Compare.modRevision(key, revision)), List.of(write), List.of(new StoreRequest.Range(single))));
+                List.of(TxnCondition.modRevision(key, revision)),
+                List.of(write),
+                List.of(new StoreRequest.Range(single))));
         if (written.isOk() && !written.txn().succeeded()) {
             retry(worker, key, (Response.RangeResult) written.txn().responses().get(0));
         }
@@ -45,22 +47,22 @@ final class KubernetesLoad implements Load {
     private void retry(Worker worker, String key, Response.RangeResult now) throws InterruptedException {
         long revision = now.kvs().isEmpty() ? 0 : now.kvs().get(0).modRevision();
         worker.call(new StoreRequest.Txn(
-                List.of(Compare.modRevision(key, revision)),
+                List.of(TxnCondition.modRevision(key, revision)),
                 List.of(new StoreRequest.Put(key, unique.value())),
-                List.of(new StoreRequest.Range(KeyRange.single(key)))));
+                List.of(new StoreRequest.Range(RecordedRange.single(key)))));
     }
 
     private static void list(Worker worker) throws InterruptedException {
-        KeyRange range = KeyRange.prefix(PREFIX);
+        RecordedRange range = RecordedRange.prefix(PREFIX);
         long revision = 0;
         boolean more = true;
         while (more) {
             Worker.Result page = worker.call(new StoreRequest.Range(range, revision, PAGE, false, false));
             more = page.isOk() && page.range().more();
             if (more) {
-                List<KeyValue> kvs = page.range().kvs();
+                List<RecordedKeyValue> kvs = page.range().kvs();
                 revision = revision == 0 ? page.range().revision() : revision;
-                range = new KeyRange(kvs.get(kvs.size() - 1).key() + "\0", range.end());
+                range = new RecordedRange(kvs.get(kvs.size() - 1).key() + "\0", range.end());
             }
         }
     }

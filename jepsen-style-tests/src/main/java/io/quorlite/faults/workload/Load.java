@@ -12,10 +12,10 @@ public interface Load {
     void step(Worker worker) throws InterruptedException;
 
     /** Does the work of an operator or of one special client. A single thread calls it repeatedly, beside the steps. */
-    default void operate(Worker worker, Watching watching) throws InterruptedException {}
+    default void operate(Worker worker, Watches watching) throws InterruptedException {}
 
     /** Finishes the work of {@link #operate}. Called once, after the cluster has recovered and before the final reads. */
-    default void settle(Worker worker, Watching watching) throws InterruptedException {}
+    default void settle(Worker worker, Watches watching) throws InterruptedException {}
 
     /** Performs the final reads that the checkers need. Called for each node after the cluster has recovered. */
     default void finalReads(Worker worker) throws InterruptedException {}

@@ -1,9 +1,9 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +29,7 @@ final class LockLoad implements Load {
             return;
         }
         Worker.Result taken = worker.call(new StoreRequest.Txn(
-                List.of(Compare.modRevision(lock, 0)),
+                List.of(TxnCondition.modRevision(lock, 0)),
                 List.of(new StoreRequest.Put(lock, owner, lease, false)),
                 List.of()));
         if (!taken.isOk()) {

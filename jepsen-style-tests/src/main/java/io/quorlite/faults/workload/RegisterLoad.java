@@ -1,10 +1,10 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,7 +50,7 @@ final class RegisterLoad implements Load {
     public void step(Worker worker) throws InterruptedException {
         Random random = worker.random();
         String key = key(unique.next() / STEPS_PER_GENERATION, random.nextInt(KEYS));
-        KeyRange single = KeyRange.single(key);
+        RecordedRange single = RecordedRange.single(key);
         int kind = random.nextInt(100);
         if (kind < 45) {
             if (registers.call(worker, new StoreRequest.Range(single, 0, 0, kind < 10, false))
@@ -62,9 +62,9 @@ final class RegisterLoad implements Load {
         } else if (kind < 75) {
             registers.call(worker, new StoreRequest.DeleteRange(single, false));
         } else {
-            Compare compare = kind < 80 || !seen.containsKey(key)
-                    ? new Compare(Compare.Target.CREATE, Compare.Relation.EQUAL, single, 0, "")
-                    : Compare.value(key, seen.getOrDefault(key, ""));
+            TxnCondition compare = kind < 80 || !seen.containsKey(key)
+                    ? new TxnCondition(TxnCondition.Target.CREATE, TxnCondition.Relation.EQUAL, single, 0, "")
+                    : TxnCondition.value(key, seen.getOrDefault(key, ""));
             registers.call(
                     worker,
                     new StoreRequest.Txn(
@@ -79,7 +79,7 @@ final class RegisterLoad implements Load {
         long newest = unique.next() / STEPS_PER_GENERATION;
         for (long generation = 0; generation <= newest; generation++) {
             for (int i = 0; i < KEYS; i++) {
-                registers.readHere(worker, new StoreRequest.Range(KeyRange.single(key(generation, i))));
+                registers.readHere(worker, new StoreRequest.Range(RecordedRange.single(key(generation, i))));
             }
         }
     }

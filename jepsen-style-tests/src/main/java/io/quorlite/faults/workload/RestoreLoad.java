@@ -1,10 +1,10 @@
 package io.quorlite.faults.workload;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.checkers.revisions.RestoreChecker;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.cluster.FaultCluster;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WorkloadRequest;
@@ -74,7 +74,7 @@ final class RestoreLoad implements Load {
     public void step(Worker worker) throws InterruptedException {
         int dice = worker.random().nextInt(100);
         if (dice < 8) {
-            worker.call(new StoreRequest.Range(KeyRange.ALL, 0, 0, dice < 2, false));
+            worker.call(new StoreRequest.Range(RecordedRange.ALL, 0, 0, dice < 2, false));
         } else if (writers.readLock().tryLock(200, TimeUnit.MILLISECONDS)) {
             try {
                 worker.call(new StoreRequest.Put(RestoreChecker.WRITTEN + unique.next(), ""));
@@ -85,7 +85,7 @@ final class RestoreLoad implements Load {
     }
 
     @Override
-    public void operate(Worker worker, Watching watching) throws InterruptedException {
+    public void operate(Worker worker, Watches watching) throws InterruptedException {
         worker.goToNext();
         if (!importNext) {
             importNext = restore(worker, watching, "data.db", dataRevision, KEYS);
@@ -104,18 +104,18 @@ final class RestoreLoad implements Load {
 
     /** Runs further rounds until an import has succeeded and no restore can interfere with the final reads. */
     @Override
-    public void settle(Worker worker, Watching watching) throws InterruptedException {
+    public void settle(Worker worker, Watches watching) throws InterruptedException {
         for (int i = 0; i < FINAL_ROUNDS_MAX && (unsettled || !imported); i++) {
             importNext = !imported;
             operate(worker, watching);
         }
     }
 
-    private boolean restore(Worker worker, Watching watching, String backup, long backupRevision, int keys)
+    private boolean restore(Worker worker, Watches watching, String backup, long backupRevision, int keys)
             throws InterruptedException {
         long revision = ++restores * REVISIONS_PER_RESTORE;
         worker.begin(new WorkloadRequest.Restore(revision, keys));
-        Command done = cluster.command(
+        CommandResult done = cluster.command(
                 worker.node(),
                 List.of(
                         "restore",
@@ -126,7 +126,7 @@ final class RestoreLoad implements Load {
                         Long.toString(revision - backupRevision)));
         if (done.exitCode() == OUTCOME_UNKNOWN) {
             unsettled = true;
-            worker.lose(done.all());
+            worker.markUnknown(done.all());
         } else if (done.exitCode() != 0) {
             worker.fail(done.all());
         } else {
@@ -137,25 +137,25 @@ final class RestoreLoad implements Load {
         return done.exitCode() == 0;
     }
 
-    private void importKeys(Worker worker, Watching watching) throws InterruptedException {
+    private void importKeys(Worker worker, Watches watching) throws InterruptedException {
         worker.begin(new WorkloadRequest.Import(restores * REVISIONS_PER_RESTORE, KEYS));
-        Command done = cluster.command(worker.node(), List.of("import", "--from", file("etcd.db"), "--yes"));
+        CommandResult done = cluster.command(worker.node(), List.of("import", "--from", file("etcd.db"), "--yes"));
         if (done.exitCode() != 0) {
-            worker.lose(done.all()); // some keys may have been copied
+            worker.markUnknown(done.all()); // some keys may have been copied
             return;
         }
         imported = true;
         worker.succeed(new Response.Done());
-        Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.ALL));
+        Worker.Result read = worker.call(new StoreRequest.Range(RecordedRange.ALL));
         if (read.isOk()) {
             probe(worker, watching, read.range().revision());
         }
     }
 
-    private static void probe(Worker worker, Watching watching, long boundary) throws InterruptedException {
+    private static void probe(Worker worker, Watches watching, long boundary) throws InterruptedException {
         watching.watchAround(boundary);
         for (long revision = boundary - 1; revision <= boundary + 1; revision++) {
-            worker.call(new StoreRequest.Range(KeyRange.ALL, revision, 0, false, false));
+            worker.call(new StoreRequest.Range(RecordedRange.ALL, revision, 0, false, false));
             worker.call(new StoreRequest.HashKv(revision));
         }
         worker.goToNext();

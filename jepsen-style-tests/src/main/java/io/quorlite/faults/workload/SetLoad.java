@@ -1,11 +1,11 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +40,7 @@ final class SetLoad implements Load {
 
     private static void read(Worker worker, String set) throws InterruptedException {
         worker.begin(new WorkloadRequest.SetRead(set));
-        Worker.Result read = worker.call(new StoreRequest.Range(KeyRange.single(set)));
+        Worker.Result read = worker.call(new StoreRequest.Range(RecordedRange.single(set)));
         if (read.isOk()) {
             worker.succeed(new Response.SetElements(elements(read.range().kvs())));
         } else {
@@ -50,15 +50,16 @@ final class SetLoad implements Load {
 
     private static void add(Worker worker, String set, String element) throws InterruptedException {
         worker.begin(new WorkloadRequest.SetAdd(set, element));
-        Worker.Result last = worker.call(new StoreRequest.Range(KeyRange.single(set)));
+        Worker.Result last = worker.call(new StoreRequest.Range(RecordedRange.single(set)));
         for (int i = 0; i < TRIES && last.isOk(); i++) {
-            List<KeyValue> found = i == 0 ? last.range().kvs() : range(last).kvs();
+            List<RecordedKeyValue> found =
+                    i == 0 ? last.range().kvs() : range(last).kvs();
             String value = found.isEmpty() ? element : found.get(0).value() + " " + element;
             last = worker.call(new StoreRequest.Txn(
-                    List.of(Compare.modRevision(
+                    List.of(TxnCondition.modRevision(
                             set, found.isEmpty() ? 0 : found.get(0).modRevision())),
                     List.of(new StoreRequest.Put(set, value)),
-                    List.of(new StoreRequest.Range(KeyRange.single(set)))));
+                    List.of(new StoreRequest.Range(RecordedRange.single(set)))));
             if (last.isOk() && last.txn().succeeded()) {
                 worker.succeed(new Response.Done());
                 return;
@@ -75,7 +76,7 @@ final class SetLoad implements Load {
         return (Response.RangeResult) txn.txn().responses().get(0);
     }
 
-    private static List<String> elements(List<KeyValue> found) {
+    private static List<String> elements(List<RecordedKeyValue> found) {
         return found.isEmpty() ? List.of() : Arrays.asList(found.get(0).value().split(" "));
     }
 }

@@ -37,7 +37,7 @@ final class SqlAppendLoad implements Load {
     @Override
     public void finalReads(Worker worker) throws InterruptedException {
         List<ListStep> steps = lists.everything();
-        worker.sql().readHere(new WorkloadRequest.ListTxn(steps), connection -> readAtOnce(connection, steps));
+        worker.sql().readOnCurrentNode(new WorkloadRequest.ListTxn(steps), connection -> readAtOnce(connection, steps));
     }
 
     private static Response played(Connection connection, List<ListStep> steps) throws SQLException {

@@ -43,7 +43,7 @@ final class SqlBankLoad implements Load {
 
     @Override
     public void finalReads(Worker worker) throws InterruptedException {
-        worker.sql().readHere(new WorkloadRequest.BankRead(), SqlBankLoad::balances);
+        worker.sql().readOnCurrentNode(new WorkloadRequest.BankRead(), SqlBankLoad::balances);
     }
 
     private static void transfer(Worker worker, String from, String to, long amount) throws InterruptedException {

@@ -2,11 +2,11 @@ package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.SqlClient;
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -34,12 +34,12 @@ final class SqlRegisters implements RegisterLoad.Registers {
 
     @Override
     public void readHere(Worker worker, StoreRequest.Range read) throws InterruptedException {
-        worker.sql().readHere(new WorkloadRequest.InSql(read), connection -> answer(connection, read));
+        worker.sql().readOnCurrentNode(new WorkloadRequest.InSql(read), connection -> answer(connection, read));
     }
 
     private static Response answer(Connection connection, StoreRequest request) throws SQLException {
         if (request instanceof StoreRequest.Range range) {
-            List<KeyValue> found = found(connection, range.range());
+            List<RecordedKeyValue> found = found(connection, range.range());
             return new Response.RangeResult(0, found, found.size(), false);
         } else if (request instanceof StoreRequest.Put put) {
             change(
@@ -61,10 +61,10 @@ final class SqlRegisters implements RegisterLoad.Registers {
     }
 
     /** Performs a compare-and-set as a read, a client-side comparison and a write. */
-    private static Response set(Connection connection, Compare compare, List<StoreRequest> success)
+    private static Response set(Connection connection, TxnCondition compare, List<StoreRequest> success)
             throws SQLException {
-        List<KeyValue> found = found(connection, compare.range());
-        boolean holds = compare.target() == Compare.Target.VALUE
+        List<RecordedKeyValue> found = found(connection, compare.range());
+        boolean holds = compare.target() == TxnCondition.Target.VALUE
                 ? !found.isEmpty() && found.get(0).value().equals(compare.text())
                 : found.isEmpty(); // create revision 0 means that the key is absent
         if (holds) {
@@ -75,11 +75,13 @@ final class SqlRegisters implements RegisterLoad.Registers {
         return new Response.TxnResult(0, holds, List.of());
     }
 
-    private static List<KeyValue> found(Connection connection, KeyRange single) throws SQLException {
+    private static List<RecordedKeyValue> found(Connection connection, RecordedRange single) throws SQLException {
         try (PreparedStatement select = connection.prepareStatement("SELECT value FROM register WHERE name = ?")) {
             select.setString(1, single.key());
             try (ResultSet row = select.executeQuery()) {
-                return row.next() ? List.of(new KeyValue(single.key(), row.getString(1), 0, 0, 0, 0)) : List.of();
+                return row.next()
+                        ? List.of(new RecordedKeyValue(single.key(), row.getString(1), 0, 0, 0, 0))
+                        : List.of();
             }
         }
     }

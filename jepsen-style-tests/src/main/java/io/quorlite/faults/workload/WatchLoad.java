@@ -1,7 +1,7 @@
 package io.quorlite.faults.workload;
 
 import io.quorlite.faults.client.Worker;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +26,9 @@ final class WatchLoad implements Load {
         if (kind < 50) {
             worker.call(new StoreRequest.Put(key(first), unique.value(), 0, random.nextBoolean()));
         } else if (kind < 60) {
-            worker.call(new StoreRequest.DeleteRange(KeyRange.single(key(first)), false));
+            worker.call(new StoreRequest.DeleteRange(RecordedRange.single(key(first)), false));
         } else if (kind < 65) {
-            worker.call(new StoreRequest.DeleteRange(new KeyRange(key(first), key(first + 4)), true));
+            worker.call(new StoreRequest.DeleteRange(new RecordedRange(key(first), key(first + 4)), true));
         } else if (kind < 90) {
             List<StoreRequest> writes = new ArrayList<>();
             for (int i = first; i < Math.min(KEYS, first + 6); i++) {
@@ -36,7 +36,7 @@ final class WatchLoad implements Load {
             }
             worker.call(new StoreRequest.Txn(List.of(), writes, List.of()));
         } else {
-            worker.call(new StoreRequest.Range(KeyRange.prefix(PREFIX), 0, 0, kind < 95, false));
+            worker.call(new StoreRequest.Range(RecordedRange.prefix(PREFIX), 0, 0, kind < 95, false));
         }
     }
 }

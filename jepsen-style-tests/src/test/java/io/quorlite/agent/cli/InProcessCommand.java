@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Launcher;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -35,11 +35,11 @@ public final class InProcessCommand {
      *
      * @param environment default values of options; a node that the command starts does not inherit these variables
      */
-    public static Command run(Map<String, String> environment, String... arguments) {
+    public static CommandResult run(Map<String, String> environment, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = CommandLines.execute(
                 environment, parser -> parser.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)), arguments);
-        return new Command(exitCode, out.toString(), err.toString());
+        return new CommandResult(exitCode, out.toString(), err.toString());
     }
 }

@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
 import io.quorlite.agent.cli.InProcessCommand;
 import io.quorlite.etcd.proto.rpc.HashKVRequest;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Launcher;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
@@ -98,13 +98,13 @@ public final class AgentNode implements AutoCloseable {
      * Runs a command to completion: in this JVM if possible, and as a process if the host has its own environment
      * variables.
      */
-    Command run(String... arguments) throws IOException, InterruptedException {
+    CommandResult run(String... arguments) throws IOException, InterruptedException {
         boolean inProcess = !commandsAsProcesses && environment.isEmpty() && InProcessCommand.supports(arguments[0]);
         return inProcess ? query(arguments) : begin(arguments).await(COMMAND_SECONDS);
     }
 
     /** Runs a command in this JVM. Tests poll with such commands, and a process for each poll would occupy a whole core. */
-    private Command query(String... arguments) {
+    private CommandResult query(String... arguments) {
         return InProcessCommand.run(environment, withDirectory(arguments));
     }
 
@@ -112,12 +112,12 @@ public final class AgentNode implements AutoCloseable {
         return with(new String[] {"--data-dir", directory().toString()}, arguments);
     }
 
-    public Command ok(String... arguments) throws IOException, InterruptedException {
+    public CommandResult ok(String... arguments) throws IOException, InterruptedException {
         return exits(OK, arguments);
     }
 
-    Command exits(int exitCode, String... arguments) throws IOException, InterruptedException {
-        Command done = run(arguments);
+    CommandResult exits(int exitCode, String... arguments) throws IOException, InterruptedException {
+        CommandResult done = run(arguments);
         return done.expect(exitCode, String.join(" ", arguments) + log());
     }
 
@@ -152,7 +152,7 @@ public final class AgentNode implements AutoCloseable {
      * @throws IOException if the node does not respond, for example while it starts or stops; pollers retry
      */
     JsonObject status() throws IOException, InterruptedException {
-        Command done = query("status", "-o", "json");
+        CommandResult done = query("status", "-o", "json");
         if (!done.out().startsWith("{")) {
             throw new IOException("no status of " + name + ": " + done.all());
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -56,7 +56,8 @@ class BackupRestoredTest {
                 delete(node.directory());
             }
 
-            Command restored = n1.ok("restore", backup.toString(), "--name", n1.name(), "--advertise", n1.address());
+            CommandResult restored =
+                    n1.ok("restore", backup.toString(), "--name", n1.name(), "--advertise", n1.address());
             assertThat(restored.out()).contains("Cluster ", "is ready, with one node", "node-agent join --reset");
 
             Map<String, Long> stored = n1.stored();
@@ -68,12 +69,12 @@ class BackupRestoredTest {
                 assertThat(joining.stored()).isEqualTo(stored);
             }
             n1.ok("status", "--wait", "ha", "--timeout", "60s");
-            aWatchFromBeforeIsToldSo(cluster.node(2));
-            dataThatIsThereIsMovedAside(cluster, backup, stored);
+            checkOldWatchIsCompacted(cluster.node(2));
+            checkExistingDataIsMovedAside(cluster, backup, stored);
         }
     }
 
-    private static void aWatchFromBeforeIsToldSo(AgentNode node) throws Exception {
+    private static void checkOldWatchIsCompacted(AgentNode node) throws Exception {
         try (OpenWatch watch = new OpenWatch(node)) {
             Waiting.until("the watch's end", Duration.ofSeconds(60), () -> watch.ended() != null);
             assertThat(watch.ended()).matches("compacted to \\d{10,}");
@@ -81,7 +82,7 @@ class BackupRestoredTest {
     }
 
     /** Restores the backup over existing data, which is moved aside. The node keeps its settings. */
-    private static void dataThatIsThereIsMovedAside(AgentCluster cluster, Path backup, Map<String, Long> stored)
+    private static void checkExistingDataIsMovedAside(AgentCluster cluster, Path backup, Map<String, Long> stored)
             throws Exception {
         AgentNode n1 = cluster.node(1);
         try (SteadyWrites writes = SteadyWrites.begin("unwanted", cluster.nodes())) {
@@ -103,7 +104,7 @@ class BackupRestoredTest {
 
         Path passphrase = Files.writeString(cluster.folder().resolve("passphrase"), "correct horse battery staple\n");
         Path encrypted = n1.directory().resolve("inside.db.enc");
-        EncryptedBackup.encrypt(backup, encrypted, Passphrase.in(passphrase), Pace.full());
+        EncryptedBackup.encrypt(backup, encrypted, Passphrase.in(passphrase), Throttle.none());
         n1.ok("restore", encrypted.toString(), "--yes", "--passphrase-file", passphrase.toString());
 
         try (Stream<Path> files = Files.walk(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -41,13 +41,13 @@ class CliContractTest {
     @Test
     void everyCommandsJsonOutputHasKindAndApiVersion() throws Exception {
         is("NewCluster", 0, "init", "--name", "n1", "--advertise", n1.address());
-        whatIsAsked();
-        whatIsDone();
-        settingsThatTheRunningNodeTakes();
-        theProcess();
+        checkQueryCommands();
+        checkMutatingCommands();
+        checkLiveSettings();
+        checkLifecycleCommands();
     }
 
-    private void whatIsAsked() throws Exception {
+    private void checkQueryCommands() throws Exception {
         JsonObject status = is("ClusterStatus", 0, "status");
         assertThat(status.keySet())
                 .contains("clusterId", "ha", "faultTolerance", "quorum", "leader", "term", "revision", "members");
@@ -63,7 +63,7 @@ class CliContractTest {
         is("ConfigurationCheck", 0, "config", "validate");
         is("Version", 0, "version");
         is("Service", 0, "install", "--dry-run", "--init-system", "systemd");
-        Command sysinfo = n1.run("sysinfo", "-o", "json");
+        CommandResult sysinfo = n1.run("sysinfo", "-o", "json");
         assertThat(sysinfo.out()).as(sysinfo.all()).contains("\"kind\":\"HostReport\"");
         assertThat(error(5, "leave", "--yes").get("code").getAsString()).isEqualTo("ONLY_COPY");
         error(9, "init");
@@ -72,7 +72,7 @@ class CliContractTest {
         error(6, "join", "nat1_nonsense");
     }
 
-    private void whatIsDone() throws Exception {
+    private void checkMutatingCommands() throws Exception {
         JsonObject token = is("Token", 0, "add-node");
         is("TokenInspection", 0, "token", "inspect", token.get("token").getAsString());
         is("TokenRevocation", 0, "token", "revoke", token.get("id").getAsString());
@@ -105,8 +105,8 @@ class CliContractTest {
         error(5, "demote", "n1");
     }
 
-    private void settingsThatTheRunningNodeTakes() throws Exception {
-        Command set = n1.ok("config", "set", "storage.quotaBytes=1GiB", "raft.electionTimeout=700ms");
+    private void checkLiveSettings() throws Exception {
+        CommandResult set = n1.ok("config", "set", "storage.quotaBytes=1GiB", "raft.electionTimeout=700ms");
         assertThat(set.out())
                 .contains(
                         "storage.quotaBytes = 1GiB: applied",
@@ -127,7 +127,7 @@ class CliContractTest {
             System.out.println(
                     "SIGHUP is not tried: whatever started this test ignores it, as nohup does, and so does its node");
         } else {
-            settingsThatChangedByHand();
+            checkReloadOnSighup();
         }
     }
 
@@ -141,7 +141,7 @@ class CliContractTest {
         return (Long.parseUnsignedLong(ignored.substring("SigIgn:".length()).trim(), 16) & 1) != 0; // SIGHUP is 1
     }
 
-    private void settingsThatChangedByHand() throws Exception {
+    private void checkReloadOnSighup() throws Exception {
         Path byHand = n1.directory().resolve("config.d/95-by-hand.yaml");
         Files.writeString(byHand, "storage: {quotaBytes: 2GiB}\n");
         Commands.run("kill", "-HUP", String.valueOf(n1.process().orElseThrow().pid()));
@@ -159,7 +159,7 @@ class CliContractTest {
         Files.delete(byHand);
     }
 
-    private void theProcess() throws Exception {
+    private void checkLifecycleCommands() throws Exception {
         is("NodeProcess", 0, "start");
         is("NodeProcess", 0, "stop");
         is("Replica", 0, "recover", "inspect");
@@ -183,14 +183,14 @@ class CliContractTest {
 
     /** Runs a command and parses its last output line, which holds the result. */
     private JsonObject kind(int exitCode, String... command) throws Exception {
-        Command done = n1.exits(exitCode, json(command));
+        CommandResult done = n1.exits(exitCode, json(command));
         assertThat(done.out().lines().toList()).as(String.join(" ", command)).isNotEmpty();
         List<String> lines = done.out().lines().toList();
         return JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
     }
 
     private JsonObject error(int exitCode, String... command) throws Exception {
-        Command done = n1.exits(exitCode, json(command));
+        CommandResult done = n1.exits(exitCode, json(command));
         JsonObject error = JsonParser.parseString(done.err()).getAsJsonObject();
         assertThat(error.get("kind").getAsString()).isEqualTo("Error");
         assertThat(error.get("exitCode").getAsInt()).isEqualTo(exitCode);

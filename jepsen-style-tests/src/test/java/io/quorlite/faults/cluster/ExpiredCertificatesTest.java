@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Test;
 @Full
 @RealTime
 class ExpiredCertificatesTest {
-    private static final Duration LIFE = Duration.ofDays(90);
+    private static final Duration LIFETIME = Duration.ofDays(90);
     private static final Duration LONGER = Duration.ofDays(100);
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String PATIENCE = "110s"; // generous: startup time is tested elsewhere
+    private static final String TIMEOUT = "110s"; // generous: startup time is tested elsewhere
 
     private final List<WallClock> clocks = new ArrayList<>();
-    private OwnAuthority authority;
+    private ExternalCa ca;
     private AgentCluster cluster;
     private Duration passed = Duration.ZERO;
     private Map<String, Long> written = Map.of();
@@ -46,17 +46,17 @@ class ExpiredCertificatesTest {
     @BeforeEach
     void start() throws Exception {
         assumeTrue(Commands.has("cc"), "no C compiler to make a wall clock with: install Debian's package gcc");
-        authority = OwnAuthority.belowARoot();
+        ca = ExternalCa.createIntermediate();
         cluster = AgentCluster.create();
         Path library = WallClock.compile(cluster.folder());
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             WallClock clock = new WallClock(library, cluster.folder().resolve(node.name() + ".clock"));
             clock.environment().forEach(node::environment);
-            node.environment("NODE_AGENT_TLS_CERTIFICATE_LIFETIME", LIFE.toDays() + "d");
+            node.environment("NODE_AGENT_TLS_CERTIFICATE_LIFETIME", LIFETIME.toDays() + "d");
             clocks.add(clock);
         }
-        Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), authority.certificatePem());
-        Path key = Files.writeString(cluster.folder().resolve("company.key"), authority.keyPem());
+        Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), ca.certificatePem());
+        Path key = Files.writeString(cluster.folder().resolve("company.key"), ca.keyPem());
         cluster.node(1).init("--ca-cert", certificate.toString(), "--ca-key", key.toString());
         cluster.node(2).joinBy(cluster.node(1));
         cluster.node(3).joinBy(cluster.node(1));
@@ -76,26 +76,26 @@ class ExpiredCertificatesTest {
     /** The steps are one test, because a rerun of a single step would lack the state that the earlier steps leave. */
     @Test
     void membersRenewCertificatesThatAreNotValidAtStart() throws Exception {
-        oneOfThreeComesBack();
-        aWholeClusterComesBackAndNobodyElseDoes();
-        whoWasRemovedMeanwhileDoesNotComeBack();
-        nodesWhoseClocksWereWrongMeetWhenTheyAreRight();
+        restartOneExpiredNode();
+        restartExpiredCluster();
+        checkRemovedNodeIsRejected();
+        restartAfterClocksAreSetBack();
     }
 
-    private void oneOfThreeComesBack() throws Exception {
+    private void restartOneExpiredNode() throws Exception {
         AgentNode away = cluster.node(3);
         away.ok("stop");
         letTimePass(LONGER);
         renewed(cluster.nodes(1, 2));
 
-        away.ok("start", "--timeout", PATIENCE);
+        away.ok("start", "--timeout", TIMEOUT);
 
         hasAGoodCertificate(away);
         assertThat(Files.readString(away.directory().resolve("node.log")))
                 .contains("this node's certificate expired at");
     }
 
-    private void aWholeClusterComesBackAndNobodyElseDoes() throws Exception {
+    private void restartExpiredCluster() throws Exception {
         Credentials replaced = credentials(cluster.node(3));
         renewed(cluster.nodes(3));
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
@@ -103,12 +103,12 @@ class ExpiredCertificatesTest {
         }
         letTimePass(LONGER);
 
-        cluster.node(1).ok("start", "--wait", "none", "--timeout", PATIENCE);
+        cluster.node(1).ok("start", "--wait", "none", "--timeout", TIMEOUT);
         assertThat(cluster.node(1).run("status").all()).contains("the certificate of n1 has expired");
-        onlyMembersAreLetIn(replaced);
+        checkOnlyMembersAreAdmitted(replaced);
 
-        cluster.node(2).ok("start", "--timeout", PATIENCE);
-        cluster.node(3).ok("start", "--timeout", PATIENCE);
+        cluster.node(2).ok("start", "--timeout", TIMEOUT);
+        cluster.node(3).ok("start", "--timeout", TIMEOUT);
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             hasAGoodCertificate(node);
         }
@@ -118,26 +118,26 @@ class ExpiredCertificatesTest {
      * Checks that a node without a leader accepts only current members' expired certificates, and only on the peer
      * port.
      */
-    private void onlyMembersAreLetIn(Credentials replaced) throws Exception {
+    private void checkOnlyMembersAreAdmitted(Credentials replaced) throws Exception {
         LeafIdentity n3 = identity(cluster.node(3));
         PortProbe probe = new PortProbe(cluster.node(1).address(), identity(cluster.node(1)));
         Credentials newest = credentials(cluster.node(3));
         Instant old = now().minus(Duration.ofDays(2));
 
-        assertThat(probe.knock(Port.PEER, newest, n3)).matches(Outcome::letIn);
-        refused(probe.knock(Port.ADMIN, newest, n3));
-        refused(probe.knock(Port.ETCD, newest, n3));
-        refused(probe.knock(Port.PEER, replaced, n3));
+        assertThat(probe.connect(Port.PEER, newest, n3)).matches(Outcome::letIn);
+        refused(probe.connect(Port.ADMIN, newest, n3));
+        refused(probe.connect(Port.ETCD, newest, n3));
+        refused(probe.connect(Port.PEER, replaced, n3));
         LeafIdentity unknown = LeafIdentity.node(n3.clusterId(), 4242, "n9");
-        refused(probe.knock(Port.PEER, authority.issue(unknown, old), unknown));
+        refused(probe.connect(Port.PEER, ca.issue(unknown, old), unknown));
         LeafIdentity elsewhere = LeafIdentity.node(77, n3.memberId(), "n3");
-        refused(probe.knock(Port.PEER, authority.issue(elsewhere, old), n3));
-        refused(probe.knock(Port.PEER, OwnAuthority.belowARoot().issue(n3, old), n3));
+        refused(probe.connect(Port.PEER, ca.issue(elsewhere, old), n3));
+        refused(probe.connect(Port.PEER, ExternalCa.createIntermediate().issue(n3, old), n3));
         LeafIdentity client = LeafIdentity.client(n3.clusterId(), "n3");
-        refused(probe.knock(Port.PEER, authority.issue(client, old), n3));
+        refused(probe.connect(Port.PEER, ca.issue(client, old), n3));
     }
 
-    private void whoWasRemovedMeanwhileDoesNotComeBack() throws Exception {
+    private void checkRemovedNodeIsRejected() throws Exception {
         AgentNode out = cluster.node(3);
         LeafIdentity its = identity(out);
         out.kill();
@@ -145,15 +145,15 @@ class ExpiredCertificatesTest {
         renewed(cluster.nodes(1, 2));
         Credentials newest = credentials(out);
         PortProbe probe = new PortProbe(cluster.node(1).address(), identity(cluster.node(1)));
-        assertThat(probe.knock(Port.PEER, newest, its)).matches(Outcome::letIn);
+        assertThat(probe.connect(Port.PEER, newest, its)).matches(Outcome::letIn);
 
         cluster.node(1).ok("remove-node", "n3", "--yes");
 
         Waiting.until(
                 "n1 to know of the removal",
                 LIMIT,
-                () -> !probe.knock(Port.PEER, newest, its).letIn());
-        out.run("start", "--timeout", PATIENCE);
+                () -> !probe.connect(Port.PEER, newest, its).letIn());
+        out.run("start", "--timeout", TIMEOUT);
         Waiting.until(
                 "the removed node to be told, and to stop",
                 LIMIT,
@@ -163,14 +163,14 @@ class ExpiredCertificatesTest {
     }
 
     /** Resets the clocks, so that the certificates become valid only in most of a year. */
-    private void nodesWhoseClocksWereWrongMeetWhenTheyAreRight() throws Exception {
+    private void restartAfterClocksAreSetBack() throws Exception {
         for (AgentNode node : cluster.nodes(1, 2)) {
             node.kill();
         }
         letTimePass(passed.negated());
 
-        cluster.node(1).ok("start", "--wait", "none", "--timeout", PATIENCE);
-        cluster.node(2).ok("start", "--timeout", PATIENCE);
+        cluster.node(1).ok("start", "--wait", "none", "--timeout", TIMEOUT);
+        cluster.node(2).ok("start", "--timeout", TIMEOUT);
 
         for (AgentNode node : cluster.nodes(1, 2)) {
             hasAGoodCertificate(node);

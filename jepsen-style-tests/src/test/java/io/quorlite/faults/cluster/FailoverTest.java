@@ -17,7 +17,7 @@ class FailoverTest {
     private static final int WRITES = Effort.of(200);
 
     /** The longest allowed pause in writes during a leadership transfer, on a machine that is not busy. */
-    private static final long HAND_OVER_MILLIS_MAX = 500;
+    private static final long TRANSFER_MILLIS_MAX = 500;
 
     /** The attempts per node. A load spike is unlikely to delay several leadership transfers in a row. */
     private static final int STOPS_MAX = 3;
@@ -29,7 +29,7 @@ class FailoverTest {
     void writesContinueThroughRollingRestartsAndLeaderKills() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             List<AgentNode> all = cluster.nodes(1, 2, 3);
-            Evidence.keptOf(cluster, () -> {
+            Diagnostics.saveOnFailure(cluster, () -> {
                 try (SteadyWrites writes = SteadyWrites.begin("failover", all)) {
                     writes.awaitMore(WRITES);
                     rollingRestart(cluster, writes);
@@ -74,7 +74,7 @@ class FailoverTest {
         System.out.printf(
                 "%s stopped, %s: %d ms without a write; without a stop: %d ms%n",
                 node.name(), leads ? "which led" : "which followed", pause, control);
-        if (control > BUSY_MILLIS || pause < HAND_OVER_MILLIS_MAX) {
+        if (control > BUSY_MILLIS || pause < TRANSFER_MILLIS_MAX) {
             return true;
         }
         longPauses.add(pause);
@@ -95,7 +95,7 @@ class FailoverTest {
      * Runs {@code action}, waits for further writes, and returns the longest gap between acknowledgements in
      * milliseconds.
      */
-    private static long pauseOf(SteadyWrites writes, Evidence.Trial action) throws Exception {
+    private static long pauseOf(SteadyWrites writes, Diagnostics.Trial action) throws Exception {
         writes.takeLongestPauseMillis();
         action.run();
         writes.awaitMore(WRITES);

@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ final class FormerBuild {
 
     /** Runs a command of the former release, which must succeed. A node that it starts also runs that release. */
     void ok(AgentNode node, String... arguments) throws IOException, InterruptedException {
-        Command done = node.begin(launcher, arguments).await(COMMAND_SECONDS);
+        CommandResult done = node.begin(launcher, arguments).await(COMMAND_SECONDS);
         done.expect(AgentNode.OK, "release 0.2: " + String.join(" ", arguments) + node.log());
     }
 }

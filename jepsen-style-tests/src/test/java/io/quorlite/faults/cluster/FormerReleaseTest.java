@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Launcher;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.testing.Effort;
@@ -40,21 +40,21 @@ class FormerReleaseTest {
             for (AgentNode next : cluster.nodes(2, 3)) {
                 former.ok(next, next.joining(n1.token()));
             }
-            Evidence.keptOf(cluster, () -> {
+            Diagnostics.saveOnFailure(cluster, () -> {
                 commandsWorkOnOlderNode(n1);
                 former.ok(n1, "sql", "--create", "app", "-c", "CREATE TABLE step (n INTEGER PRIMARY KEY)");
                 try (RecordedLoad load = new RecordedLoad(cluster, cluster.nodes(1, 2, 3))) {
-                    membersOfBothAreOneCluster(former, cluster);
+                    joinAcrossVersions(former, cluster);
                     if (Effort.isFull()) { // UpgradeTest covers a broken binary without load
-                        whatDoesNotWorkIsTakenBack(cluster);
+                        checkBrokenBinariesAreRolledBack(cluster);
                     }
-                    oneIsUpgradedAndGoesBack(former, n1);
+                    upgradeAndRollBackOne(former, n1);
                     allAreUpgradedAtOnce(cluster.nodes(1, 2, 3, 4));
                     load.judge();
                 }
                 cluster.awaitSameHash();
                 n1.ok("upgrade", "finalize", "--yes");
-                thereIsNoWayBack(former, n1);
+                checkRollbackIsRefused(former, n1);
                 cluster.awaitSameHash();
                 everyNodeHasTheSqlRows(cluster);
             });
@@ -75,7 +75,7 @@ class FormerReleaseTest {
     }
 
     /** Joins an old node to a new leader and a new node to an old leader. Each must install a snapshot. */
-    private static void membersOfBothAreOneCluster(FormerBuild former, AgentCluster cluster) throws Exception {
+    private static void joinAcrossVersions(FormerBuild former, AgentCluster cluster) throws Exception {
         AgentNode n1 = cluster.node(1);
         AgentNode n4 = cluster.node(4);
         AgentNode n5 = cluster.node(5);
@@ -107,25 +107,25 @@ class FormerReleaseTest {
         }
     }
 
-    private static void whatDoesNotWorkIsTakenBack(AgentCluster cluster) throws Exception {
+    private static void checkBrokenBinariesAreRolledBack(AgentCluster cluster) throws Exception {
         AgentNode node = cluster.node(1);
-        Path dying = OtherProgram.instead(OtherProgram.beside(cluster, "dying"), "exit 1");
-        isTakenBack(node, dying);
+        Path dying = LauncherCopy.replaceRunCommand(LauncherCopy.create(cluster, "dying"), "exit 1");
+        checkRolledBack(node, dying);
         Path database = node.directory().resolve("db/quorlite.db");
-        Path harmful = OtherProgram.instead(
-                OtherProgram.beside(cluster, "harmful"),
+        Path harmful = LauncherCopy.replaceRunCommand(
+                LauncherCopy.create(cluster, "harmful"),
                 "head -c 65536 /dev/urandom >'" + database + "'; echo 'it cannot read the data' >&2; exit 11");
-        isTakenBack(node, harmful);
+        checkRolledBack(node, harmful);
     }
 
-    private static void isTakenBack(AgentNode node, Path program) throws Exception {
-        Command upgrade = node.begin(program, "upgrade", "run").await(UPGRADE_SECONDS);
+    private static void checkRolledBack(AgentNode node, Path program) throws Exception {
+        CommandResult upgrade = node.begin(program, "upgrade", "run").await(UPGRADE_SECONDS);
         assertThat(upgrade.exitCode()).as(upgrade.all()).isNotZero();
         assertThat(upgrade.err()).contains("is serving again with version 0.2");
     }
 
     /** Upgrades one node and rolls it back. The old binary must continue with the data that the new one wrote. */
-    private static void oneIsUpgradedAndGoesBack(FormerBuild former, AgentNode node) throws Exception {
+    private static void upgradeAndRollBackOne(FormerBuild former, AgentNode node) throws Exception {
         changes(node.begin("upgrade", "run"));
         assertThat(node.runs(Launcher.path())).isTrue();
 
@@ -134,16 +134,16 @@ class FormerReleaseTest {
     }
 
     private static void changes(RunningCommand command) throws Exception {
-        Command done = command.await(UPGRADE_SECONDS);
+        CommandResult done = command.await(UPGRADE_SECONDS);
         done.expect(AgentNode.OK, "upgrade");
     }
 
     /** Checks that after finalization both {@code upgrade rollback} and a direct start of the old binary fail. */
-    private static void thereIsNoWayBack(FormerBuild former, AgentNode node) throws Exception {
+    private static void checkRollbackIsRefused(FormerBuild former, AgentNode node) throws Exception {
         assertThat(node.exits(VERSION_SKEW, "upgrade", "rollback").err())
                 .contains("Cannot roll back: the cluster is finalized");
         node.ok("stop");
-        Command refused = node.begin(former.launcher(), "run").await(UPGRADE_SECONDS);
+        CommandResult refused = node.begin(former.launcher(), "run").await(UPGRADE_SECONDS);
         assertThat(refused.exitCode()).as(refused.all()).isNotZero();
         assertThat(refused.all()).contains("install version 0.3");
         node.ok("start");

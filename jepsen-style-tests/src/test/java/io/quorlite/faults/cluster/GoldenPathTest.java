@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -31,7 +31,7 @@ class GoldenPathTest {
         try (AgentCluster cluster = AgentCluster.create()) {
             cluster.nodes(1, 2, 3).forEach(AgentNode::runCommandsAsProcesses);
             grow(cluster);
-            giveRoomBack(cluster);
+            defragment(cluster);
             loseOneAndGetItBack(cluster);
             drainOneFromElsewhere(cluster);
             leaveAndComeBack(cluster);
@@ -49,7 +49,7 @@ class GoldenPathTest {
         assertThat(n1.ok("add-node").out())
                 .contains("Run this on the new node (valid 1 h, once):", n1.address() + ":2382", "Token id: ");
 
-        Command second = cluster.node(2).ok(cluster.node(2).joining(n1.token()));
+        CommandResult second = cluster.node(2).ok(cluster.node(2).joining(n1.token()));
         assertThat(second.out())
                 .contains(
                         n1.address() + ":2382 reached, CA verified",
@@ -58,7 +58,7 @@ class GoldenPathTest {
                         "HA: no (2 voters tolerate 0 failures). Add one more node.");
         assertThat(n1.ok("status").out()).contains("WARNING: 2 voters tolerate 0 failures");
         // Any member can issue and accept tokens.
-        Command third =
+        CommandResult third =
                 cluster.node(3).ok(cluster.node(3).joining(cluster.node(2).token(), "-o", "json"));
         assertThat(third.out().lines())
                 .allSatisfy(line -> assertThat(JsonParser.parseString(line))
@@ -76,10 +76,10 @@ class GoldenPathTest {
     }
 
     /** Defragments the cluster. The leader goes last and keeps its leadership. */
-    private static void giveRoomBack(AgentCluster cluster) throws Exception {
+    private static void defragment(AgentCluster cluster) throws Exception {
         AgentNode leader = cluster.leader();
         long term = leader.status().get("term").getAsLong();
-        Command done = cluster.node(1).ok("defrag", "--cluster", "--pause", "0s", "-o", "json");
+        CommandResult done = cluster.node(1).ok("defrag", "--cluster", "--pause", "0s", "-o", "json");
         String last = done.out().lines().reduce((before, line) -> line).orElseThrow();
         JsonArray members = JsonParser.parseString(last).getAsJsonObject().getAsJsonArray("members");
         assertThat(members)
@@ -134,7 +134,7 @@ class GoldenPathTest {
         AgentNode n2 = cluster.node(2);
         assertThat(n2.ok("leave", "--yes").out()).contains("n2 left cluster", "Its data remains in");
         assertThat(n1.members()).containsExactly("n1", "n3");
-        Command started = n2.exits(CONFLICT, "start");
+        CommandResult started = n2.exits(CONFLICT, "start");
         assertThat(started.err()).contains("was removed from its cluster").doesNotContain("\tat ");
 
         String token = n1.token();

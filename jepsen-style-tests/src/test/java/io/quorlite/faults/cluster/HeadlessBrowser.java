@@ -31,11 +31,11 @@ final class HeadlessBrowser implements AutoCloseable {
 
     private final Process process;
     private final WebSocket socket;
-    private final Answers answers;
+    private final DevToolsListener answers;
     private final AtomicInteger commands = new AtomicInteger();
     private String session = "";
 
-    private HeadlessBrowser(Process process, WebSocket socket, Answers answers) {
+    private HeadlessBrowser(Process process, WebSocket socket, DevToolsListener answers) {
         this.process = process;
         this.socket = socket;
         this.answers = answers;
@@ -70,7 +70,7 @@ final class HeadlessBrowser implements AutoCloseable {
             Path port = folder.resolve("DevToolsActivePort"); // contains the port and the WebSocket path
             Waiting.until(
                     PROGRAM + " to run", LIMIT, () -> Files.readAllLines(port).size() == 2);
-            Answers answers = new Answers();
+            DevToolsListener answers = new DevToolsListener();
             WebSocket socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
                     .buildAsync(URI.create("ws://127.0.0.1:" + String.join("", Files.readAllLines(port))), answers)
@@ -133,7 +133,7 @@ final class HeadlessBrowser implements AutoCloseable {
     }
 
     /** Saves a full-page screenshot at the given window width. */
-    void picture(Path file, int width, boolean dark) throws Exception {
+    void screenshot(Path file, int width, boolean dark) throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
@@ -185,7 +185,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 "the browser's end", LIMIT, () -> parts.stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    private static final class Answers implements WebSocket.Listener {
+    private static final class DevToolsListener implements WebSocket.Listener {
         final List<String> errors = new CopyOnWriteArrayList<>();
         final List<String> requests = new CopyOnWriteArrayList<>();
         private final Map<Integer, CompletableFuture<JsonObject>> expected = new ConcurrentHashMap<>();

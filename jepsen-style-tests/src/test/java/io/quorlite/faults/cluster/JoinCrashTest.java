@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.Full;
@@ -29,8 +29,8 @@ class JoinCrashTest {
             String lostToken = n1.token();
             killAt(lost, lost.joining(lostToken, "--timeout", "10s"), () -> has(lost, "joining"));
 
-            whoGaveUpIsForgottenAtOnce(n1, cluster.node(8));
-            aChainOfDeathsEndsInOneMember(n1, cluster.node(2));
+            removeAbandonedJoin(n1, cluster.node(8));
+            crashJoinAtEachStep(n1, cluster.node(2));
             twoAtOnce(n1, cluster.node(3), cluster.node(4));
 
             Waiting.until("the lost one's use of the token to be given back", STEP_MAX, () -> uses(n1, lostToken) == 0);
@@ -45,7 +45,7 @@ class JoinCrashTest {
     }
 
     /** Checks that {@code remove-node} cancels an abandoned join immediately, without the five-minute timeout. */
-    private static void whoGaveUpIsForgottenAtOnce(AgentNode n1, AgentNode gone) throws Exception {
+    private static void removeAbandonedJoin(AgentNode n1, AgentNode gone) throws Exception {
         String token = n1.token();
         killAt(gone, gone.joining(token), () -> has(gone, "joining"));
         assertThat(uses(n1, token)).isEqualTo(1);
@@ -54,7 +54,7 @@ class JoinCrashTest {
     }
 
     /** Kills the join at successive steps. Each attempt must resume from the previous attempt's state. */
-    private static void aChainOfDeathsEndsInOneMember(AgentNode n1, AgentNode n2) throws Exception {
+    private static void crashJoinAtEachStep(AgentNode n1, AgentNode n2) throws Exception {
         String token = n1.token();
         String[] join = n2.joining(token);
         killAt(n2, join, () -> has(n2, "pki/join.key"));
@@ -66,8 +66,8 @@ class JoinCrashTest {
 
         RunningCommand command = n2.begin(join);
         until(command, () -> n2.process().isPresent());
-        command.killAlone(); // the node keeps running, and the next attempt finds it
-        Command again = n2.ok(join);
+        command.killSparingNode(); // the node keeps running, and the next attempt finds it
+        CommandResult again = n2.ok(join);
         assertThat(again.out()).contains("earlier attempt found", "n2 joined cluster");
         assertThat(n1.members()).containsExactly("n1", "n2");
         assertThat(uses(n1, token)).isEqualTo(1);
@@ -77,8 +77,8 @@ class JoinCrashTest {
         String token = n1.token("--uses", "2");
         RunningCommand first = a.begin(a.joining(token));
         RunningCommand second = b.begin(b.joining(token));
-        Command firstDone = first.await(120);
-        Command secondDone = second.await(120);
+        CommandResult firstDone = first.await(120);
+        CommandResult secondDone = second.await(120);
         assertThat(firstDone.exitCode()).as(firstDone.all() + a.log()).isEqualTo(AgentNode.OK);
         assertThat(secondDone.exitCode()).as(secondDone.all() + b.log()).isEqualTo(AgentNode.OK);
         assertThat(uses(n1, token)).isEqualTo(2);
@@ -102,7 +102,7 @@ class JoinCrashTest {
         RunningCommand command = newcomer.begin(newcomer.joining(other.token()));
         until(command, () -> has(newcomer, "joining"));
         leader.kill();
-        Command done = command.await(120);
+        CommandResult done = command.await(120);
         assertThat(done.exitCode()).as(done.all() + newcomer.log()).isEqualTo(AgentNode.OK);
         assertThat(other.members()).containsExactly("n1", "n2", "n4", "n5", "n6");
         assertThat(other.leader()).isNotEqualTo(leader.name()).isNotEmpty();

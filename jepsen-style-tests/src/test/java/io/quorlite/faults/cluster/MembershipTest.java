@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.Effort;
@@ -33,7 +33,7 @@ class MembershipTest {
     @Test
     void membersJoinAndLeaveUnderLoad() throws Exception {
         try (AgentCluster cluster = AgentCluster.of(3, "--standbys", "1")) {
-            Evidence.keptOf(cluster, () -> {
+            Diagnostics.saveOnFailure(cluster, () -> {
                 twoJoinAtOnce(cluster);
                 // The client keeps sending to removed nodes, like one with a stale endpoint list.
                 try (SteadyWrites writes = SteadyWrites.begin("members", cluster.nodes(1, 2, 3, 4, 5))) {
@@ -49,7 +49,7 @@ class MembershipTest {
                     assertThat(asked.members()).doesNotContain("n6");
                     cluster.node(6).joinBy(asked, "--reset");
                     assertThat(asked.members()).contains("n6");
-                    writes.alsoAt(cluster.node(6));
+                    writes.addEndpoint(cluster.node(6));
 
                     AgentNode last = shrinkToOne(cluster, writes);
                     writes.awaitMore(WRITES);
@@ -79,7 +79,7 @@ class MembershipTest {
     }
 
     private static void awaitJoined(RunningCommand join) throws Exception {
-        Command done = join.await(120);
+        CommandResult done = join.await(120);
         assertThat(done.exitCode()).as(done.all()).isEqualTo(AgentNode.OK);
     }
 

@@ -51,7 +51,7 @@ class MonitoringTest {
     @Test
     void etcdDashboardsAndAlertsWorkWithQuorlite() throws Exception {
         assumeTrue(Prometheus.program("prometheus").isPresent(), Prometheus.MISSING);
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         List<ManagedChannel> channels = new ArrayList<>();
         List<RealEtcd> etcd = List.of();
         try (AgentCluster cluster = AgentCluster.create()) {
@@ -118,7 +118,7 @@ class MonitoringTest {
 
     private static void openStreams(ManagedChannel channel) {
         WatchGrpc.newStub(channel)
-                .watch(new Unheard<>())
+                .watch(new IgnoringObserver<>())
                 .onNext(WatchRequest.newBuilder()
                         .setCreateRequest(WatchCreateRequest.newBuilder().setKey(EtcdClients.EVERYTHING))
                         .build());
@@ -126,7 +126,7 @@ class MonitoringTest {
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
                 .getID();
         LeaseGrpc.newStub(channel)
-                .leaseKeepAlive(new Unheard<>())
+                .leaseKeepAlive(new IgnoringObserver<>())
                 .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     }
 
@@ -248,7 +248,7 @@ class MonitoringTest {
         });
     }
 
-    private static final class Unheard<T> implements StreamObserver<T> {
+    private static final class IgnoringObserver<T> implements StreamObserver<T> {
         @Override
         public void onNext(T message) {}
 

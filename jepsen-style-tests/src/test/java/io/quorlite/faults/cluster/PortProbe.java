@@ -44,7 +44,7 @@ final class PortProbe {
             this.number = number;
         }
 
-        private byte[] words(LeafIdentity from, LeafIdentity to) {
+        private byte[] firstMessage(LeafIdentity from, LeafIdentity to) {
             return switch (this) {
                 case PEER -> hello(from, to);
                 case ETCD -> "GET /version HTTP/1.1\r\nHost: n\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -97,12 +97,12 @@ final class PortProbe {
      * Connects with {@code credentials}, or without a certificate if they are null, and claims the identity
      * {@code claimed}.
      */
-    Outcome knock(Port port, @Nullable Credentials credentials, LeafIdentity claimed) {
-        return knock(port, context(credentials), claimed);
+    Outcome connect(Port port, @Nullable Credentials credentials, LeafIdentity claimed) {
+        return connect(port, context(credentials), claimed);
     }
 
     /** Connects with an existing TLS context, which resumes an earlier session if possible. */
-    Outcome knock(Port port, SSLContext context, LeafIdentity claimed) {
+    Outcome connect(Port port, SSLContext context, LeafIdentity claimed) {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address, port.number)) {
             socket.setSoTimeout(ANSWER_MILLIS);
             return converse(port, socket, claimed);
@@ -114,7 +114,7 @@ final class PortProbe {
     }
 
     /** Connects in plaintext. */
-    Outcome knockInClear(Port port, LeafIdentity claimed) {
+    Outcome connectPlaintext(Port port, LeafIdentity claimed) {
         try (Socket socket = new Socket(address, port.number)) {
             socket.setSoTimeout(ANSWER_MILLIS);
             return converse(port, socket, claimed);
@@ -126,7 +126,7 @@ final class PortProbe {
     }
 
     private Outcome converse(Port port, Socket socket, LeafIdentity claimed) throws IOException {
-        socket.getOutputStream().write(port.words(claimed, node));
+        socket.getOutputStream().write(port.firstMessage(claimed, node));
         socket.getOutputStream().flush();
         return Outcome.of(port.answer(socket.getInputStream()));
     }
@@ -160,10 +160,10 @@ final class PortProbe {
                 // Present the certificate regardless of which CAs the server accepts.
                 KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
                 factory.init(store, new char[0]);
-                keys = new KeyManager[] {new ShowAlways(factory)};
+                keys = new KeyManager[] {new FixedKeyManager(factory)};
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, new TrustManager[] {new Gullible()}, null);
+            context.init(keys, new TrustManager[] {new TrustAllManager()}, null);
             return context;
         } catch (Exception e) {
             throw new AssertionError(e);
@@ -252,10 +252,10 @@ final class PortProbe {
         return line.isEmpty() ? "closed without a word" : line.toString().strip();
     }
 
-    private static final class ShowAlways extends javax.net.ssl.X509ExtendedKeyManager {
+    private static final class FixedKeyManager extends javax.net.ssl.X509ExtendedKeyManager {
         private final javax.net.ssl.X509ExtendedKeyManager keys;
 
-        ShowAlways(KeyManagerFactory factory) {
+        FixedKeyManager(KeyManagerFactory factory) {
             this.keys = (javax.net.ssl.X509ExtendedKeyManager) factory.getKeyManagers()[0];
         }
 
@@ -298,7 +298,7 @@ final class PortProbe {
         }
     }
 
-    private static final class Gullible extends X509ExtendedTrustManager {
+    private static final class TrustAllManager extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 

@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
@@ -42,7 +42,7 @@ class QuorumLostTest {
             assertThat(n2.status().get("clusterId").getAsString()).isNotEqualTo(oldCluster);
             assertThat(n2.members()).containsExactly("n2");
             assertThat(n2.stored()).as("all that was ever acknowledged").containsAllEntriesOf(acknowledged);
-            theOldMembersCannotComeBack(n2, n3);
+            checkOldMemberCannotStart(n2, n3);
             for (AgentNode old : List.of(n3, n1)) {
                 old.ok(old.joining(n2.token(), "--reset"));
                 old.forgetChannel();
@@ -84,7 +84,7 @@ class QuorumLostTest {
                         .err())
                 .contains("Refused: n2 is running, so its Raft log cannot be compared. Stop it");
         n2.ok("stop");
-        Command shorter = n3.exits(
+        CommandResult shorter = n3.exits(
                 AgentNode.REFUSED,
                 "recover",
                 "force-single",
@@ -100,13 +100,14 @@ class QuorumLostTest {
         Path position = Files.writeString(
                 n3.directory().resolveSibling("n3.json"),
                 n3.ok("recover", "inspect", "-o", "json").out());
-        Command asked = n2.exits(AgentNode.REFUSED, "recover", "force-single", "--position", position.toString());
+        CommandResult asked = n2.exits(AgentNode.REFUSED, "recover", "force-single", "--position", position.toString());
         assertThat(asked.out())
                 .contains("Not compared: n1. Acknowledged writes that exist only on those nodes will be lost.")
                 .contains("n2 becomes the only member of a new cluster, with all ");
         assertThat(asked.err()).contains("Nothing was changed.", "--i-accept-data-loss --data-dir " + n2.directory());
 
-        Command done = n2.ok("recover", "force-single", "--position", position.toString(), "--i-accept-data-loss");
+        CommandResult done =
+                n2.ok("recover", "force-single", "--position", position.toString(), "--i-accept-data-loss");
         assertThat(done.out())
                 .contains(
                         "new cluster",
@@ -119,7 +120,7 @@ class QuorumLostTest {
     }
 
     /** Checks that a member with old data refuses to start, even after the new cluster has become unreachable. */
-    private static void theOldMembersCannotComeBack(AgentNode n2, AgentNode n3) throws Exception {
+    private static void checkOldMemberCannotStart(AgentNode n2, AgentNode n3) throws Exception {
         String over = "was replaced: 'recover force-single' turned n2 (" + n2.address() + ":2380) into the new cluster";
         assertThat(n3.exits(CONFLICT, "start").err()).contains(over, "node-agent join --reset <token>");
         assertThat(n2.members()).containsExactly("n2");

@@ -11,17 +11,17 @@ import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.KeyRange;
 import io.quorlite.faults.history.Operation;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.report.RunFolder;
-import io.quorlite.faults.run.Crew;
 import io.quorlite.faults.run.FinalReads;
 import io.quorlite.faults.run.LeaderLog;
+import io.quorlite.faults.run.TaskGroup;
 import io.quorlite.faults.workload.BankLoad;
 import io.quorlite.faults.workload.Compacting;
 import io.quorlite.faults.workload.Load;
 import io.quorlite.faults.workload.Loads;
-import io.quorlite.faults.workload.Watching;
+import io.quorlite.faults.workload.Watches;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.Seeds;
 import java.io.IOException;
@@ -49,9 +49,9 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
     private final RunFolder left;
     private final HistoryRecorder history;
     private final List<NodeClient> clients = new ArrayList<>();
-    private final Turns turns = new Turns(RATE_PER_SECOND);
-    private final Crew crew = new Crew();
-    private final Watching watching;
+    private final RateLimiter turns = new RateLimiter(RATE_PER_SECOND);
+    private final TaskGroup crew = new TaskGroup();
+    private final Watches watching;
     private final long seed = Seeds.first();
     private int workers;
 
@@ -64,14 +64,14 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
             clients.add(new NodeClient(node.name(), node.address(), 2379, keys));
         }
         history.runStarted(seed, Workload.BANK.argument(), "commands", nodes.size());
-        watching = new Watching(
+        watching = new Watches(
                 this,
                 history,
                 new Random(seed),
-                List.of(KeyRange.ALL, KeyRange.prefix("watched/"), KeyRange.prefix("leased/")),
+                List.of(RecordedRange.ALL, RecordedRange.prefix("watched/"), RecordedRange.prefix("leased/")),
                 WATCHES);
-        crew.start("watches", 100, () -> watching.look(true));
-        crew.start("leaders", 500, new LeaderLog(this, history)::look);
+        crew.start("watches", 100, () -> watching.poll(true));
+        crew.start("leaders", 500, new LeaderLog(this, history)::poll);
         for (Workload workload : List.of(Workload.BANK, Workload.WATCH, Workload.LEASE)) {
             Load load = Loads.of(workload);
             Worker worker = worker();
@@ -97,7 +97,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
         List<Verdict> verdicts = new ArrayList<>(FinalReads.take(worker(), nodes, watching, SETTLE_SECONDS, history));
         history.close();
         History seen = left.readHistory();
-        assertThat(seen.storeOperations().filter(RecordedLoad::failedForGood))
+        assertThat(seen.storeOperations().filter(RecordedLoad::failedPermanently))
                 .as("calls that no ordinary client's retry mends")
                 .isEmpty();
         verdicts.addAll(CheckerSuite.of(
@@ -111,7 +111,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
     /**
      * Returns whether a call failed with an error that is neither retriable nor an expected lease or revision error.
      */
-    private static boolean failedForGood(Operation call) {
+    private static boolean failedPermanently(Operation call) {
         Failure failure = call.failure();
         return failure != null
                 && (failure.kind() == Failure.Kind.REFUSED || failure.kind() == Failure.Kind.NO_ANSWER)
@@ -130,7 +130,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
     }
 
     @Override
-    public void awaitTurn() throws InterruptedException {
+    public void awaitPermit() throws InterruptedException {
         turns.await();
     }
 

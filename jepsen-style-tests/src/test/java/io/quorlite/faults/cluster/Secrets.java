@@ -33,7 +33,7 @@ final class Secrets {
     private Secrets() {}
 
     /** Returns every encoding of every secret, keyed by a description. */
-    static Map<String, String> of(List<AgentNode> nodes, List<String> tokens, OwnAuthority authority) throws Exception {
+    static Map<String, String> of(List<AgentNode> nodes, List<String> tokens, ExternalCa authority) throws Exception {
         Map<String, String> secrets = new TreeMap<>();
         for (String token : tokens) {
             secrets.put("token " + token.substring(0, 12), token);

@@ -48,7 +48,7 @@ class SecuredClusterTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static AgentCluster cluster;
-    private static OwnAuthority authority;
+    private static ExternalCa ca;
     private static LeafIdentity first;
     private static PortProbe probe;
     private static SteadyWrites writes;
@@ -57,10 +57,10 @@ class SecuredClusterTest {
 
     @BeforeAll
     static void start() throws Exception {
-        authority = OwnAuthority.belowARoot();
+        ca = ExternalCa.createIntermediate();
         cluster = AgentCluster.create();
-        Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), authority.certificatePem());
-        Path key = Files.writeString(cluster.folder().resolve("company.key"), authority.keyPem());
+        Path certificate = Files.writeString(cluster.folder().resolve("company.crt"), ca.certificatePem());
+        Path key = Files.writeString(cluster.folder().resolve("company.key"), ca.keyPem());
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             node.environment("NODE_AGENT_LOG_LEVEL", "debug"); // even debug logs must contain no secrets
             node.environment("NODE_AGENT_ELECTION_TIMEOUT", "3s"); // avoid spurious elections on a busy machine
@@ -99,18 +99,18 @@ class SecuredClusterTest {
     @Order(1)
     void providedIntermediateCaSignsAllNodesAndIsTheOnlyTrustedCa() throws Exception {
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
-            assertThat(Pem.certificates(Files.readString(node.pki("ca.crt")))).containsExactly(authority.certificate());
-            shown(node).verify(authority.certificate().getPublicKey());
+            assertThat(Pem.certificates(Files.readString(node.pki("ca.crt")))).containsExactly(ca.certificate());
+            shown(node).verify(ca.certificate().getPublicKey());
             assertThat(node.pki("given-ca.key")).doesNotExist();
         }
         // Another intermediate CA with the same subject name, below a different root.
-        OwnAuthority cousin = OwnAuthority.belowARoot();
-        assertThat(probe.knock(Port.ETCD, cousin.issue(client()), client()).letIn())
+        ExternalCa cousin = ExternalCa.createIntermediate();
+        assertThat(probe.connect(Port.ETCD, cousin.issue(client()), client()).letIn())
                 .isFalse();
         assertThat(certs().getAsJsonArray("authorities"))
                 .singleElement()
                 .extracting(SecuredClusterTest::pin)
-                .isEqualTo(SpkiPin.of(authority.certificate()).toString());
+                .isEqualTo(SpkiPin.of(ca.certificate()).toString());
     }
 
     // ---- the ports
@@ -119,12 +119,12 @@ class SecuredClusterTest {
     @Order(2)
     void admitsValidCertificates() throws Exception {
         for (Port port : PORTS) {
-            assertThat(probe.knock(port, authority.issue(member()), member()))
+            assertThat(probe.connect(port, ca.issue(member()), member()))
                     .as("a member at " + port)
                     .matches(Outcome::letIn);
         }
-        assertThat(probe.knock(Port.ETCD, authority.issue(client()), client())).matches(Outcome::letIn);
-        assertThat(probe.knock(Port.ADMIN, authority.issue(admin()), admin())).matches(Outcome::letIn);
+        assertThat(probe.connect(Port.ETCD, ca.issue(client()), client())).matches(Outcome::letIn);
+        assertThat(probe.connect(Port.ADMIN, ca.issue(admin()), admin())).matches(Outcome::letIn);
     }
 
     @Test
@@ -132,29 +132,29 @@ class SecuredClusterTest {
     void rejectsInvalidCredentialsOnEveryPort() throws Exception {
         Instant now = Instant.now();
         Map<String, Credentials> strangers = new TreeMap<>();
-        strangers.put("of another CA", OwnAuthority.belowARoot().issue(member()));
-        strangers.put("expired", authority.issue(member(), now.minus(Duration.ofDays(2))));
-        strangers.put("not valid yet", authority.issue(member(), now.plus(Duration.ofHours(2))));
-        strangers.put("of another cluster", authority.issue(LeafIdentity.node(77, member().memberId(), "n9")));
+        strangers.put("of another CA", ExternalCa.createIntermediate().issue(member()));
+        strangers.put("expired", ca.issue(member(), now.minus(Duration.ofDays(2))));
+        strangers.put("not valid yet", ca.issue(member(), now.plus(Duration.ofHours(2))));
+        strangers.put("of another cluster", ca.issue(LeafIdentity.node(77, member().memberId(), "n9")));
         for (Port port : PORTS) {
-            assertRefused(port, "without a certificate", probe.knock(port, (Credentials) null, member()));
-            strangers.forEach((who, shown) -> assertRefused(port, who, probe.knock(port, shown, member())));
-            assertRefused(port, "in plain text", probe.knockInClear(port, member()));
+            assertRefused(port, "without a certificate", probe.connect(port, (Credentials) null, member()));
+            strangers.forEach((who, shown) -> assertRefused(port, who, probe.connect(port, shown, member())));
+            assertRefused(port, "in plain text", probe.connectPlaintext(port, member()));
         }
-        assertRefused(Port.PEER, "a client", probe.knock(Port.PEER, authority.issue(client()), member()));
-        assertRefused(Port.PEER, "an admin", probe.knock(Port.PEER, authority.issue(admin()), member()));
-        assertRefused(Port.ADMIN, "a client", probe.knock(Port.ADMIN, authority.issue(client()), client()));
+        assertRefused(Port.PEER, "a client", probe.connect(Port.PEER, ca.issue(client()), member()));
+        assertRefused(Port.PEER, "an admin", probe.connect(Port.PEER, ca.issue(admin()), member()));
+        assertRefused(Port.ADMIN, "a client", probe.connect(Port.ADMIN, ca.issue(client()), client()));
         LeafIdentity other = LeafIdentity.node(first.clusterId(), 4711, "n8");
-        assertRefused(Port.PEER, "another member", probe.knock(Port.PEER, authority.issue(other), member()));
+        assertRefused(Port.PEER, "another member", probe.connect(Port.PEER, ca.issue(other), member()));
     }
 
     /** Simulates an issuer whose clock is ten minutes ahead. */
     @Test
     @Order(3)
     void toleratesTenMinutesOfClockSkewInCertificates() throws Exception {
-        Credentials early = authority.issue(member(), Instant.now().plus(Duration.ofMinutes(10)));
+        Credentials early = ca.issue(member(), Instant.now().plus(Duration.ofMinutes(10)));
         for (Port port : PORTS) {
-            assertThat(probe.knock(port, early, member())).as("at " + port).matches(Outcome::letIn);
+            assertThat(probe.connect(port, early, member())).as("at " + port).matches(Outcome::letIn);
         }
     }
 
@@ -191,33 +191,33 @@ class SecuredClusterTest {
                         "etcd-client",
                         "admin",
                         serial(cluster.node(2)).substring(0, 12));
-        nothingWasNoticed();
+        assertClientsUndisturbed();
     }
 
     @Test
     @Order(5)
     void caRotationCanBeUndoneDuringGracePeriod() throws Exception {
-        Credentials old = authority.issue(client());
+        Credentials old = ca.issue(client());
         cluster.node(2).ok("certs", "rotate-ca", "--keep-old", "1h");
-        Waiting.until("the grace period", LIMIT, SecuredClusterTest::isWaitedOut);
-        assertThat(allAreSignedBy(SpkiPin.of(authority.certificate()).toString()))
+        Waiting.until("the grace period", LIMIT, SecuredClusterTest::isInGracePeriod);
+        assertThat(allAreSignedBy(SpkiPin.of(ca.certificate()).toString()))
                 .as("the nodes keep the CA that old clients trust")
                 .isTrue();
         assertThat(cluster.node(1).ok("certs", "status").out())
                 .contains("is being replaced", "Update and restart them by");
         assertThat(cluster.node(1).exits(9, "certs", "rotate-ca").err())
                 .contains("a CA rotation is already in progress");
-        assertThat(probe.knock(Port.ETCD, old, client()))
+        assertThat(probe.connect(Port.ETCD, old, client()))
                 .as("both are believed")
                 .matches(Outcome::letIn);
 
         cluster.node(3).ok("certs", "rotate-ca", "--undo");
 
         awaitRotated();
-        assertThat(signing()).isEqualTo(SpkiPin.of(authority.certificate()).toString());
+        assertThat(signing()).isEqualTo(SpkiPin.of(ca.certificate()).toString());
         assertThat(cluster.node(1).exits(9, "certs", "rotate-ca", "--undo").err())
                 .contains("cannot be undone");
-        nothingWasNoticed();
+        assertClientsUndisturbed();
     }
 
     @Test
@@ -225,8 +225,8 @@ class SecuredClusterTest {
     void completedCaRotationRejectsOldCertificates() throws Exception {
         Map<Port, SSLContext> old = new TreeMap<>();
         for (Port port : PORTS) {
-            old.put(port, PortProbe.context(authority.issue(member())));
-            assertThat(probe.knock(port, Objects.requireNonNull(old.get(port)), member()))
+            old.put(port, PortProbe.context(ca.issue(member())));
+            assertThat(probe.connect(port, Objects.requireNonNull(old.get(port)), member()))
                     .matches(Outcome::letIn);
         }
 
@@ -234,7 +234,7 @@ class SecuredClusterTest {
 
         awaitRotated();
         String now = signing();
-        assertThat(now).isNotEqualTo(SpkiPin.of(authority.certificate()).toString());
+        assertThat(now).isNotEqualTo(SpkiPin.of(ca.certificate()).toString());
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             assertThat(Pem.certificates(Files.readString(node.pki("ca.crt"))))
                     .as("whom " + node.name() + " believes")
@@ -243,9 +243,9 @@ class SecuredClusterTest {
                     .isEqualTo(now);
         }
         for (Port port : PORTS) { // resuming a TLS session must not bypass the certificate check
-            assertRefused(port, "of the old CA", probe.knock(port, Objects.requireNonNull(old.get(port)), member()));
+            assertRefused(port, "of the old CA", probe.connect(port, Objects.requireNonNull(old.get(port)), member()));
         }
-        nothingWasNoticed();
+        assertClientsUndisturbed();
     }
 
     @Test
@@ -258,7 +258,7 @@ class SecuredClusterTest {
             shown.put(who, credentials(revoked, who));
         }
         for (Port port : PORTS) {
-            assertThat(probe.knock(port, shown.get("node"), its)).matches(Outcome::letIn);
+            assertThat(probe.connect(port, shown.get("node"), its)).matches(Outcome::letIn);
         }
         assertThat(revoked.exits(AgentNode.REFUSED, "certs", "revoke", "n3", "--yes")
                         .err())
@@ -270,10 +270,10 @@ class SecuredClusterTest {
             PortProbe there =
                     new PortProbe(node.address(), LeafIdentity.of(shown(node)).orElseThrow());
             for (Port port : PORTS) {
-                awaitRefused(port, "the revoked node", () -> there.knock(port, shown.get("node"), its));
+                awaitRefused(port, "the revoked node", () -> there.connect(port, shown.get("node"), its));
             }
-            awaitRefused(Port.ETCD, "its client", () -> there.knock(Port.ETCD, shown.get("client"), client()));
-            awaitRefused(Port.ADMIN, "its admin", () -> there.knock(Port.ADMIN, shown.get("admin"), admin()));
+            awaitRefused(Port.ETCD, "its client", () -> there.connect(Port.ETCD, shown.get("client"), client()));
+            awaitRefused(Port.ADMIN, "its admin", () -> there.connect(Port.ADMIN, shown.get("admin"), admin()));
         }
         Waiting.until("its living connections to end", LIMIT, () -> isCutOff(revoked));
         assertThat(cluster.node(1).ok("certs", "status").out()).contains("revoked");
@@ -290,7 +290,7 @@ class SecuredClusterTest {
     void logsAndDataFilesContainNoSecrets() throws Exception {
         writes.close();
         tokens.add(cluster.node(1).token()); // a token that is still valid
-        Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, authority);
+        Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, ca);
         assertThat(secrets).hasSizeGreaterThan(10);
         for (AgentNode node : cluster.nodes(1, 2, 3)) {
             String log = Files.readString(node.directory().resolve("node.log"));
@@ -318,7 +318,7 @@ class SecuredClusterTest {
     @Test
     @Order(9)
     void supportBundleOfRunningOrStoppedNodeContainsNoSecrets() throws Exception {
-        Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, authority);
+        Map<String, String> secrets = Secrets.of(cluster.nodes(1, 2, 3), tokens, ca);
         secrets.put("a stored value", "value of all-the-while");
         AgentNode node = cluster.node(2);
 
@@ -414,7 +414,7 @@ class SecuredClusterTest {
     /**
      * Returns whether a CA rotation has reached its grace period, with the client files ready and no member pending.
      */
-    private static boolean isWaitedOut() throws Exception {
+    private static boolean isInGracePeriod() throws Exception {
         JsonElement rotation = certs().get("rotation");
         return rotation != null
                 && rotation.getAsJsonObject().get("clientFilesReady").getAsBoolean()
@@ -449,7 +449,7 @@ class SecuredClusterTest {
         return false;
     }
 
-    private static void nothingWasNoticed() throws Exception {
+    private static void assertClientsUndisturbed() throws Exception {
         writes.awaitMore(20);
         Map<String, Long> written = Map.copyOf(writes.acknowledged());
         for (OpenWatch watch : watches) {

@@ -27,7 +27,7 @@ class SlowDiskIT {
         try (AgentCluster cluster = AgentCluster.of(3)) {
             List<AgentNode> all = cluster.nodes(1, 2, 3);
             List<Process> traces = new ArrayList<>();
-            Evidence.keptOf(cluster, () -> {
+            Diagnostics.saveOnFailure(cluster, () -> {
                 try (SteadyWrites writes = SteadyWrites.begin("slow", all)) {
                     writes.awaitMore(WRITES);
                     AgentNode leader = cluster.leader();

@@ -36,7 +36,7 @@ class StatusPageTest {
             try (HeadlessBrowser browser = HeadlessBrowser.start(profile)) {
                 look(cluster, browser, address(served));
             } finally {
-                served.killAlone();
+                served.killSparingNode();
             }
         }
     }
@@ -84,9 +84,9 @@ class StatusPageTest {
     private static void picture(HeadlessBrowser browser, String name) throws Exception {
         if (!PICTURES.isEmpty()) {
             Path folder = Files.createDirectories(Path.of(PICTURES));
-            browser.picture(folder.resolve(name + ".png"), 1200, false);
-            browser.picture(folder.resolve(name + "-dark.png"), 1200, true);
-            browser.picture(folder.resolve(name + "-phone.png"), 390, false);
+            browser.screenshot(folder.resolve(name + ".png"), 1200, false);
+            browser.screenshot(folder.resolve(name + "-dark.png"), 1200, true);
+            browser.screenshot(folder.resolve(name + "-phone.png"), 390, false);
         }
     }
 }

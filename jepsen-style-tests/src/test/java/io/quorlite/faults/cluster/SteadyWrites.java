@@ -59,7 +59,7 @@ final class SteadyWrites implements AutoCloseable {
     private static SteadyWrites begin(String prefix, List<AgentNode> nodes, long restMillis) throws IOException {
         SteadyWrites writes = new SteadyWrites(restMillis);
         for (AgentNode node : nodes) {
-            writes.alsoAt(node);
+            writes.addEndpoint(node);
         }
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
@@ -71,7 +71,7 @@ final class SteadyWrites implements AutoCloseable {
     }
 
     /** Adds a node to the clients' endpoints. */
-    void alsoAt(AgentNode node) throws IOException {
+    void addEndpoint(AgentNode node) throws IOException {
         channels.add(EtcdClients.channel(node.address(), 2379, node.directory().resolve("pki"), "client"));
     }
 
@@ -103,7 +103,7 @@ final class SteadyWrites implements AutoCloseable {
                     failed.add(key + ": " + e.getStatus());
                     return node + 1;
                 }
-                retried.merge(words(e.getStatus()), 1, Integer::sum);
+                retried.merge(describe(e.getStatus()), 1, Integer::sum);
                 channel.resetConnectBackoff();
                 node++;
                 rest(RETRY_PAUSE_MILLIS);
@@ -120,7 +120,7 @@ final class SteadyWrites implements AutoCloseable {
                 || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 
-    private static String words(Status status) {
+    private static String describe(Status status) {
         String description = status.getDescription();
         return status.getCode()
                 + (description == null

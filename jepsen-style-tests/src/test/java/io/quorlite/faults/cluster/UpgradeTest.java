@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Launcher;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
@@ -24,7 +24,7 @@ class UpgradeTest {
     private static final int CONFLICT = 9;
     private static final int CORRUPTION = 11;
 
-    private static Command typed(AgentNode node, Path program, String... arguments) throws Exception {
+    private static CommandResult typed(AgentNode node, Path program, String... arguments) throws Exception {
         return node.begin(program, arguments).await(COMMAND_SECONDS);
     }
 
@@ -34,13 +34,13 @@ class UpgradeTest {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode node = cluster.node(1);
             node.init();
-            Path next = OtherProgram.beside(cluster, "next");
+            Path next = LauncherCopy.create(cluster, "next");
 
-            Command upgraded = typed(node, next, "upgrade", "run");
+            CommandResult upgraded = typed(node, next, "upgrade", "run");
             assertThat(upgraded.exitCode()).as(upgraded.all()).isZero();
             assertThat(node.runs(next)).isTrue();
 
-            Command back = typed(node, next, "upgrade", "rollback");
+            CommandResult back = typed(node, next, "upgrade", "rollback");
             assertThat(back.exitCode()).as(back.all()).isZero();
             assertThat(node.runs(Launcher.path())).isTrue();
         }
@@ -51,28 +51,30 @@ class UpgradeTest {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode node = cluster.node(1);
             node.init();
-            Path broken = OtherProgram.instead(
-                    OtherProgram.beside(cluster, "broken"), "echo 'it cannot read the data' >&2; exit 11");
+            Path broken = LauncherCopy.replaceRunCommand(
+                    LauncherCopy.create(cluster, "broken"), "echo 'it cannot read the data' >&2; exit 11");
 
-            Command failed = typed(node, broken, "upgrade", "run");
+            CommandResult failed = typed(node, broken, "upgrade", "run");
             assertThat(failed.exitCode()).as(failed.all()).isEqualTo(CORRUPTION);
             assertThat(failed.err()).contains("is serving again", "it cannot read the data");
             assertThat(node.runs(Launcher.path())).isTrue();
 
             RunningCommand killed = node.begin(
-                    OtherProgram.instead(OtherProgram.beside(cluster, "hanging"), "exec sleep 600"), "upgrade", "run");
+                    LauncherCopy.replaceRunCommand(LauncherCopy.create(cluster, "hanging"), "exec sleep 600"),
+                    "upgrade",
+                    "run");
             Path change = node.directory().resolve("upgrade/change.json");
             Waiting.until(
                     "the stop of the old program",
                     Duration.ofSeconds(COMMAND_SECONDS),
                     () -> Files.readString(change).contains("ARRIVING"));
-            Path next = OtherProgram.beside(cluster, "next");
+            Path next = LauncherCopy.create(cluster, "next");
             assertThat(typed(node, next, "upgrade", "run").exitCode())
                     .as("while another command is at it")
                     .isEqualTo(CONFLICT);
             killed.killAll();
 
-            Command again = typed(node, next, "upgrade", "run");
+            CommandResult again = typed(node, next, "upgrade", "run");
             assertThat(again.exitCode()).as(again.all()).isZero();
             assertThat(node.runs(next)).isTrue();
         }

@@ -3,7 +3,7 @@ package io.quorlite.faults.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -66,7 +66,8 @@ class EmbeddingTest {
         Path source = PROGRAM.resolve("src/main/java/com/example/Greeter.java");
         run(JAVA.resolve("javac"), "-cp", classPath, "-d", temp.toString(), source.toString());
         for (String name : List.of("Ada", "Grace")) {
-            Command ended = run(JAVA.resolve("java"), "-cp", classPath, "com.example.Greeter", temp + "/data", name);
+            CommandResult ended =
+                    run(JAVA.resolve("java"), "-cp", classPath, "com.example.Greeter", temp + "/data", name);
             assertThat(ended.out()).endsWith("greeted/" + name + "\n").startsWith("greeted/Ada\n");
         }
         for (String module : List.of("datastore-core/raft-engine", "datastore-jdbc", "datastore-core")) {
@@ -136,18 +137,18 @@ class EmbeddingTest {
         all.add("-Dmaven.repo.local=" + temp.resolve("repository"));
         all.add("-Dmaven.repo.local.tail=" + FETCHED);
         all.addAll(arguments);
-        Command ended = start(temp.resolve("clone/mvnw"), all.toArray(String[]::new));
+        CommandResult ended = start(temp.resolve("clone/mvnw"), all.toArray(String[]::new));
         assumeFalse(ended.exitCode() != 0 && ended.out().contains(NO_NETWORK), "Maven reaches no repository");
         assertThat(ended.exitCode()).as(ended.out()).isZero();
     }
 
-    private Command run(Path program, String... arguments) throws Exception {
-        Command ended = start(program, arguments);
+    private CommandResult run(Path program, String... arguments) throws Exception {
+        CommandResult ended = start(program, arguments);
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         return ended;
     }
 
-    private Command start(Path program, String... arguments) throws Exception {
+    private CommandResult start(Path program, String... arguments) throws Exception {
         return RunningCommand.start(program, temp, Map.of(), arguments).await(SECONDS_MAX);
     }
 

@@ -35,7 +35,7 @@ record Example(String command, List<String> output) {
     /**
      * Matches lines to ignore: progress lines, which a fast machine skips, and host checks, which depend on the host.
      */
-    private static final Pattern UNTOLD = Pattern.compile("◐.*|✔ host checks .*");
+    private static final Pattern IGNORED_LINES = Pattern.compile("◐.*|✔ host checks .*");
 
     Example {
         output = List.copyOf(output);
@@ -68,18 +68,18 @@ record Example(String command, List<String> output) {
     /** Returns whether {@code printed} matches the documented output. */
     boolean isPrinted(List<String> printed) {
         StringBuilder pattern = new StringBuilder();
-        for (String line : told(output)) {
+        for (String line : significantLines(output)) {
             pattern.append(line.equals("…") ? "(?:.*\n)*" : lineLike(line) + "\n");
         }
         StringBuilder text = new StringBuilder();
-        told(printed).forEach(line -> text.append(line).append('\n'));
+        significantLines(printed).forEach(line -> text.append(line).append('\n'));
         return Pattern.matches(pattern.toString(), text);
     }
 
-    private static List<String> told(List<String> lines) {
+    private static List<String> significantLines(List<String> lines) {
         return lines.stream()
                 .map(String::strip)
-                .filter(line -> !line.isEmpty() && !UNTOLD.matcher(line).matches())
+                .filter(line -> !line.isEmpty() && !IGNORED_LINES.matcher(line).matches())
                 .toList();
     }
 

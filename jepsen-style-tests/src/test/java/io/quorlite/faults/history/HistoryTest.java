@@ -20,14 +20,14 @@ class HistoryTest {
 
     @Test
     void roundTripsEveryRequestAndResponseType() throws IOException {
-        List<Request> requests = List.of(
+        List<RecordedRequest> requests = List.of(
                 new StoreRequest.Put("k\u00ff", "v\"\n\0", 7, true),
-                new StoreRequest.Range(KeyRange.prefix("a"), 3, 10, true, true),
-                new StoreRequest.DeleteRange(KeyRange.ALL, true),
+                new StoreRequest.Range(RecordedRange.prefix("a"), 3, 10, true, true),
+                new StoreRequest.DeleteRange(RecordedRange.ALL, true),
                 new StoreRequest.Txn(
-                        List.of(Compare.modRevision("k", 4), Compare.value("k", "x")),
+                        List.of(TxnCondition.modRevision("k", 4), TxnCondition.value("k", "x")),
                         List.of(new StoreRequest.Put("k", "y"), new StoreRequest.Txn(List.of(), List.of(), List.of())),
-                        List.of(new StoreRequest.Range(KeyRange.single("k")))),
+                        List.of(new StoreRequest.Range(RecordedRange.single("k")))),
                 new StoreRequest.Compact(4),
                 new StoreRequest.LeaseGrant(9, 5),
                 new StoreRequest.LeaseRevoke(9),
@@ -46,7 +46,7 @@ class HistoryTest {
                 new WorkloadRequest.Restore(1_000, 20),
                 new WorkloadRequest.Import(1_000, 20),
                 new WorkloadRequest.HostileSql("SELECT zeroblob(1e9)"));
-        KeyValue kv = new KeyValue("k", "v", 2, 4, 2, 7);
+        RecordedKeyValue kv = new RecordedKeyValue("k", "v", 2, 4, 2, 7);
         List<Response> responses = List.of(
                 new Response.PutResult(5, kv),
                 new Response.RangeResult(6, List.of(kv), 1, false),
@@ -68,7 +68,7 @@ class HistoryTest {
 
         History history = read();
 
-        assertThat(requests).extracting(Object::getClass).containsAll(leaves(Request.class));
+        assertThat(requests).extracting(Object::getClass).containsAll(leaves(RecordedRequest.class));
         assertThat(responses).extracting(Object::getClass).containsAll(leaves(Response.class));
         assertThat(history.operations()).extracting(Operation::request).containsExactlyElementsOf(requests);
         assertThat(history.operations()).extracting(Operation::answer).startsWith(responses.toArray(Response[]::new));
@@ -77,8 +77,8 @@ class HistoryTest {
 
     @Test
     void readsBackWatchesFaultsLeadersAndPhases() throws IOException {
-        KeyEvent put = KeyEvent.put(new KeyValue("a", "1", 2, 2, 1, 0), null);
-        KeyEvent delete = KeyEvent.delete("a", 3, put.kv());
+        RecordedEvent put = RecordedEvent.put(new RecordedKeyValue("a", "1", 2, 2, 1, 0), null);
+        RecordedEvent delete = RecordedEvent.delete("a", 3, put.kv());
         recorder.runStarted(-3, "watch", "kill", 3);
         int watch = recorder.watchOpened("n2", WatchSpec.EVERYTHING);
         recorder.heard(watch, HistoryLine.WatchHeard.Kind.CREATED, 1, 0);
@@ -135,7 +135,7 @@ class HistoryTest {
         recorder.invoked(recorder.newProcess(), "n1", new WorkloadRequest.BankRead());
 
         assertThat(read().operations()).singleElement().satisfies(operation -> {
-            assertThat(operation.outcome()).isEqualTo(Outcome.INFO);
+            assertThat(operation.outcome()).isEqualTo(CallOutcome.INFO);
             assertThat(operation.returnIndex()).isEqualTo(Operation.NEVER);
         });
     }
@@ -143,7 +143,7 @@ class HistoryTest {
     @Test
     void rejectsInconsistentLines() {
         HistoryLine call = new HistoryLine.Invoked(1, 0, "n1", new WorkloadRequest.BankRead());
-        HistoryLine end = new HistoryLine.Completed(2, 0, Outcome.OK, new Response.Done(), null);
+        HistoryLine end = new HistoryLine.Completed(2, 0, CallOutcome.OK, new Response.Done(), null);
 
         assertThatThrownBy(() -> History.of(List.of(call, call))).isInstanceOf(MalformedHistoryException.class);
         assertThatThrownBy(() -> History.of(List.of(end))).isInstanceOf(MalformedHistoryException.class);
@@ -157,7 +157,7 @@ class HistoryTest {
         BufferedReader in = new BufferedReader(
                 new StringReader("{\"type\":\"phase\",\"nanos\":1,\"name\":\"load\"}\n{\"type\":\"pha"));
 
-        assertThatThrownBy(() -> HistoryReader.read(in))
+        assertThatThrownBy(() -> HistoryFileReader.read(in))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith("line 2");
     }
@@ -185,7 +185,7 @@ class HistoryTest {
 
     private History read() throws IOException {
         recorder.close();
-        return HistoryReader.read(new BufferedReader(new StringReader(text.toString())));
+        return HistoryFileReader.read(new BufferedReader(new StringReader(text.toString())));
     }
 
     private static String reencoded(History history) {

@@ -2,8 +2,8 @@ package io.quorlite.faults.kubernetes;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.quorlite.faults.kubernetes.KubeClient.Answer;
-import io.quorlite.faults.kubernetes.judging.Version;
+import io.quorlite.faults.kubernetes.KubeClient.Response;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ record ConfigMaps(KubeClient client, String namespace) {
         return body;
     }
 
-    Answer create(String name, String text) throws IOException {
+    Response create(String name, String text) throws IOException {
         return client.post(path(), body(metadata(name), text));
     }
 
@@ -54,28 +54,28 @@ record ConfigMaps(KubeClient client, String namespace) {
      *
      * @param known the version to replace; the update fails with a conflict if it is not the latest
      */
-    Answer update(Version known, String text) throws IOException {
+    Response update(ObjectVersion known, String text) throws IOException {
         JsonObject metadata = metadata(known.name());
         metadata.addProperty("resourceVersion", Long.toString(known.revision()));
         return client.put(path() + "/" + known.name(), body(metadata, text));
     }
 
-    Answer get(String name) throws IOException {
+    Response get(String name) throws IOException {
         return client.get(path() + "/" + name);
     }
 
-    Answer delete(String name) throws IOException {
+    Response delete(String name) throws IOException {
         return client.delete(path() + "/" + name);
     }
 
     /** Lists the objects. Without a resource version in {@code query}, the list includes all acknowledged writes. */
-    Answer list(String query) throws IOException {
+    Response list(String query) throws IOException {
         return client.get(path() + query);
     }
 
-    static Version version(JsonObject object) {
+    static ObjectVersion version(JsonObject object) {
         JsonObject data = object.getAsJsonObject("data");
-        return new Version(
+        return new ObjectVersion(
                 object.getAsJsonObject("metadata").get("name").getAsString(),
                 revision(object),
                 data == null || !data.has(TEXT) ? "" : data.get(TEXT).getAsString());
@@ -85,7 +85,7 @@ record ConfigMaps(KubeClient client, String namespace) {
         return object.getAsJsonObject("metadata").get("resourceVersion").getAsLong();
     }
 
-    static List<Version> versions(JsonObject list) {
+    static List<ObjectVersion> versions(JsonObject list) {
         return new ArrayList<>(StreamSupport.stream(list.getAsJsonArray("items").spliterator(), false)
                 .map(JsonElement::getAsJsonObject)
                 .map(ConfigMaps::version)

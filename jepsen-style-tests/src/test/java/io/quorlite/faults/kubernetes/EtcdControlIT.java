@@ -26,7 +26,7 @@ class EtcdControlIT implements ObjectScenarios, ListScenarios {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         KubePrograms.require("kube-apiserver");
-        assumeTrue(RealEtcd.programs().isPresent(), RealEtcd.MISSING);
+        assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         etcd = RealEtcd.start(folder.resolve("etcd"));
         plane = ControlPlane.create(folder, List.of("--etcd-servers=http://127.0.0.1:" + etcd.port()));
         plane.start(EVENTS);

@@ -40,7 +40,7 @@ final class KubeClient {
      *
      * @param body the JSON body, or an empty object if the response is not JSON
      */
-    record Answer(int status, JsonObject body) {
+    record Response(int status, JsonObject body) {
         /**
          * Returns the body.
          *
@@ -90,15 +90,15 @@ final class KubeClient {
         }
     }
 
-    Answer get(String path) throws IOException {
+    Response get(String path) throws IOException {
         return send(request(path).GET());
     }
 
-    Answer post(String path, JsonObject body) throws IOException {
+    Response post(String path, JsonObject body) throws IOException {
         return send(request(path).header("Content-Type", JSON).POST(BodyPublishers.ofString(body.toString())));
     }
 
-    Answer put(String path, JsonObject body) throws IOException {
+    Response put(String path, JsonObject body) throws IOException {
         return send(request(path).header("Content-Type", JSON).PUT(BodyPublishers.ofString(body.toString())));
     }
 
@@ -107,13 +107,13 @@ final class KubeClient {
      *
      * @param kind the patch's media subtype, such as {@code merge-patch+json} or {@code apply-patch+yaml}
      */
-    Answer patch(String path, String kind, JsonObject body) throws IOException {
+    Response patch(String path, String kind, JsonObject body) throws IOException {
         return send(request(path)
                 .header("Content-Type", "application/" + kind)
                 .method("PATCH", BodyPublishers.ofString(body.toString())));
     }
 
-    Answer delete(String path) throws IOException {
+    Response delete(String path) throws IOException {
         return send(request(path).DELETE());
     }
 
@@ -139,9 +139,9 @@ final class KubeClient {
                 .timeout(LIMIT);
     }
 
-    private Answer send(HttpRequest.Builder request) throws IOException {
+    private Response send(HttpRequest.Builder request) throws IOException {
         HttpResponse<String> answer = send(request, BodyHandlers.ofString());
-        return new Answer(answer.statusCode(), parse(answer.body()));
+        return new Response(answer.statusCode(), parse(answer.body()));
     }
 
     private <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) throws IOException {

@@ -3,8 +3,8 @@ package io.quorlite.faults.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.quorlite.faults.kubernetes.judging.Event;
-import io.quorlite.faults.kubernetes.judging.Version;
+import io.quorlite.faults.kubernetes.judging.ObjectEvent;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,12 +21,12 @@ interface ListScenarios extends Scenarios {
     default void paginatedListIsConsistentSnapshot() throws Exception {
         for (ApiServer server : List.of(plane().server(1), plane().server(2))) {
             ConfigMaps objects = ConfigMaps.in(server.client(), "pages-" + server.name());
-            List<Version> written = new ArrayList<>();
+            List<ObjectVersion> written = new ArrayList<>();
             for (int i = 10; i < 40; i++) {
                 written.add(ConfigMaps.version(objects.create("a" + i, "one").expect(201)));
             }
             JsonObject page = objects.list("?limit=10").expect(200);
-            List<Version> listed = ConfigMaps.versions(page);
+            List<ObjectVersion> listed = ConfigMaps.versions(page);
 
             objects.update(written.get(25), "two").expect(200);
             objects.delete("a30").expect(200);
@@ -55,14 +55,14 @@ interface ListScenarios extends Scenarios {
         ExecutorService clients = Executors.newFixedThreadPool(16);
         try (SteadyWatch watch = SteadyWatch.begin(objects)) {
             long startNanos = System.nanoTime();
-            List<Future<Version>> created = new ArrayList<>();
+            List<Future<ObjectVersion>> created = new ArrayList<>();
             for (int i = 0; i < MANY; i++) {
                 String name = "a" + i;
                 created.add(clients.submit(
                         () -> ConfigMaps.version(objects.create(name, name).expect(201))));
             }
-            List<Version> written = new ArrayList<>();
-            for (Future<Version> each : created) {
+            List<ObjectVersion> written = new ArrayList<>();
+            for (Future<ObjectVersion> each : created) {
                 written.add(each.get());
             }
             long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
@@ -72,9 +72,10 @@ interface ListScenarios extends Scenarios {
                 JsonObject list = objects.at(server.client()).list("").expect(200);
                 assertThat(ConfigMaps.versions(list)).containsExactlyInAnyOrderElementsOf(written);
             }
-            watch.await(written.stream().mapToLong(Version::revision).max().orElseThrow());
-            written.sort(Comparator.comparingLong(Version::revision));
-            assertThat(watch.events()).extracting(Event::version).isEqualTo(written);
+            watch.await(
+                    written.stream().mapToLong(ObjectVersion::revision).max().orElseThrow());
+            written.sort(Comparator.comparingLong(ObjectVersion::revision));
+            assertThat(watch.events()).extracting(ObjectEvent::version).isEqualTo(written);
         } finally {
             clients.shutdownNow();
         }

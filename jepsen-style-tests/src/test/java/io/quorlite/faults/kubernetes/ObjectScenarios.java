@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.quorlite.faults.Waiting;
-import io.quorlite.faults.kubernetes.KubeClient.Answer;
-import io.quorlite.faults.kubernetes.judging.Version;
+import io.quorlite.faults.kubernetes.KubeClient.Response;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,10 +34,10 @@ interface ObjectScenarios extends Scenarios {
     @Test
     default void updateRequiresLatestResourceVersion() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(1).client(), "writes");
-        Version first = ConfigMaps.version(objects.create("a", "one").expect(201));
+        ObjectVersion first = ConfigMaps.version(objects.create("a", "one").expect(201));
         assertThat(objects.create("a", "two").reason()).isEqualTo("AlreadyExists");
 
-        Version second = ConfigMaps.version(objects.update(first, "two").expect(200));
+        ObjectVersion second = ConfigMaps.version(objects.update(first, "two").expect(200));
         assertThat(second.revision()).isGreaterThan(first.revision());
         assertThat(objects.update(first, "three").reason()).isEqualTo("Conflict");
         assertThat(ConfigMaps.version(objects.get("a").expect(200))).isEqualTo(second);
@@ -59,7 +59,7 @@ interface ObjectScenarios extends Scenarios {
 
         client.patch(path + "one", apply, json(body.formatted("text", "1"))).expect(201);
         client.patch(path + "two", apply, json(body.formatted("other", "2"))).expect(200);
-        Answer refused = client.patch(path + "two", apply, json(body.formatted("text", "2")));
+        Response refused = client.patch(path + "two", apply, json(body.formatted("text", "2")));
         assertThat(refused.expect(409).get("message").getAsString()).contains("conflict with \"one\"");
         JsonObject forced = client.patch(path + "two&force=true", apply, json(body.formatted("text", "2")))
                 .expect(200);

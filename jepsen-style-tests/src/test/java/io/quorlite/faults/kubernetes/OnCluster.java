@@ -2,7 +2,7 @@ package io.quorlite.faults.kubernetes;
 
 import io.quorlite.faults.cluster.AgentCluster;
 import io.quorlite.faults.cluster.AgentNode;
-import io.quorlite.faults.cluster.Evidence;
+import io.quorlite.faults.cluster.Diagnostics;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,7 +38,7 @@ abstract class OnCluster implements ObjectScenarios, ListScenarios {
             } catch (TestAbortedException skipped) {
                 throw skipped;
             } catch (Throwable failure) {
-                failure.addSuppressed(new Exception("see " + Evidence.keep(cluster)));
+                failure.addSuppressed(new Exception("see " + Diagnostics.save(cluster)));
                 throw failure;
             }
         }
@@ -53,7 +53,7 @@ abstract class OnCluster implements ObjectScenarios, ListScenarios {
         KubePrograms.require("kube-apiserver");
         cluster = AgentCluster.of(nodes);
         plane = ControlPlane.create(cluster.folder(), storeOptions(cluster.nodes()));
-        Evidence.keptOf(cluster, () -> {
+        Diagnostics.saveOnFailure(cluster, () -> {
             plane.start(EVENTS);
             plane.start(EVENTS, "--watch-cache=false");
         });

@@ -3,7 +3,7 @@ package io.quorlite.faults.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.cluster.AgentNode;
-import io.quorlite.faults.kubernetes.judging.Version;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.SingleJdk;
@@ -40,7 +40,7 @@ class OneNodeIT extends OnCluster {
     @Test
     void restartedApiServerReadsExistingObjects() throws Exception {
         ConfigMaps objects = ConfigMaps.in(plane().server(2).client(), "api-restarted");
-        Version written = ConfigMaps.version(objects.create("a", "one").expect(201));
+        ObjectVersion written = ConfigMaps.version(objects.create("a", "one").expect(201));
         plane().server(2).restart();
         assertThat(ConfigMaps.version(objects.get("a").expect(200))).isEqualTo(written);
     }

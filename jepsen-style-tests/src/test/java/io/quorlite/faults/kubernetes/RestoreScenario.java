@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.AgentCluster;
 import io.quorlite.faults.cluster.AgentNode;
-import io.quorlite.faults.kubernetes.judging.Event;
-import io.quorlite.faults.kubernetes.judging.Version;
+import io.quorlite.faults.kubernetes.judging.ObjectEvent;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,8 +35,8 @@ final class RestoreScenario {
 
     /** Creates a backup, changes objects, restores the backup, and checks what clients of the API servers see. */
     void run(Restore restore) throws Exception {
-        Version changed = create("changed");
-        List<Version> inBackup = List.of(changed, create("deleted"), create("unchanged"));
+        ObjectVersion changed = create("changed");
+        List<ObjectVersion> inBackup = List.of(changed, create("deleted"), create("unchanged"));
         Path backup = cluster.folder().resolve("backup.db");
         // A follower may not have applied the last write yet.
         cluster.leader().ok("backup", "create", "-f", backup.toString());
@@ -68,22 +68,22 @@ final class RestoreScenario {
         assertHealthy();
     }
 
-    private Version create(String name) throws IOException {
+    private ObjectVersion create(String name) throws IOException {
         return ConfigMaps.version(cached.create(name, name).expect(201));
     }
 
     /** Returns the first list that succeeds. An API server rejects lists while it reconnects or refills its cache. */
-    private static List<Version> relist(ConfigMaps objects, String query) throws InterruptedException {
-        AtomicReference<KubeClient.Answer> list = new AtomicReference<>();
+    private static List<ObjectVersion> relist(ConfigMaps objects, String query) throws InterruptedException {
+        AtomicReference<KubeClient.Response> list = new AtomicReference<>();
         Waiting.until("a list after the restore", LIMIT, () -> {
-            KubeClient.Answer answer = objects.list(query);
+            KubeClient.Response answer = objects.list(query);
             list.set(answer);
             return answer.status() == 200;
         });
         return ConfigMaps.versions(Objects.requireNonNull(list.get()).body());
     }
 
-    private void assertWritesAreWatched(Version restored, long lastBefore) throws Exception {
+    private void assertWritesAreWatched(ObjectVersion restored, long lastBefore) throws Exception {
         // Each resource has its own connection to the store, and a write also reads the namespace.
         for (ConfigMaps objects : List.of(cached, uncached)) {
             Waiting.until(
@@ -93,13 +93,13 @@ final class RestoreScenario {
         }
         try (SteadyWatch ofCache = SteadyWatch.begin(cached);
                 SteadyWatch ofStore = SteadyWatch.begin(uncached)) {
-            Version updated = ConfigMaps.version(
+            ObjectVersion updated = ConfigMaps.version(
                     uncached.update(restored, "after the restore").expect(200));
-            Version created = create("created");
+            ObjectVersion created = create("created");
             assertThat(updated.revision()).isGreaterThan(lastBefore);
             for (SteadyWatch watch : List.of(ofCache, ofStore)) {
                 watch.await(created.revision());
-                assertThat(watch.events()).extracting(Event::version).containsExactly(updated, created);
+                assertThat(watch.events()).extracting(ObjectEvent::version).containsExactly(updated, created);
             }
         }
     }

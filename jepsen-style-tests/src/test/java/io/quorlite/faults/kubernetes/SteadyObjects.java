@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.quorlite.faults.Waiting;
-import io.quorlite.faults.kubernetes.KubeClient.Answer;
-import io.quorlite.faults.kubernetes.judging.ListJudge;
-import io.quorlite.faults.kubernetes.judging.Version;
-import io.quorlite.faults.kubernetes.judging.WatchJudge;
-import io.quorlite.faults.kubernetes.judging.Writings;
-import io.quorlite.faults.kubernetes.judging.Writings.Fate;
+import io.quorlite.faults.kubernetes.KubeClient.Response;
+import io.quorlite.faults.kubernetes.judging.ListChecker;
+import io.quorlite.faults.kubernetes.judging.ObjectVersion;
+import io.quorlite.faults.kubernetes.judging.ObjectWatchChecker;
+import io.quorlite.faults.kubernetes.judging.WriteLog;
+import io.quorlite.faults.kubernetes.judging.WriteLog.ObjectState;
 import io.quorlite.testing.InconclusiveError;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,14 +43,14 @@ final class SteadyObjects implements AutoCloseable {
     private final List<ConfigMaps> servers = new ArrayList<>();
     private final List<SteadyWatch> watches = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private final Writings writings = new Writings();
+    private final WriteLog writings = new WriteLog();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
     private final AtomicInteger lists = new AtomicInteger();
     private final AtomicInteger retried = new AtomicInteger();
     private volatile boolean stop;
 
     private interface Call {
-        Answer at(ConfigMaps server) throws IOException;
+        Response at(ConfigMaps server) throws IOException;
     }
 
     /**
@@ -58,7 +58,7 @@ final class SteadyObjects implements AutoCloseable {
      *
      * @param repeated whether the request was retried, so that an earlier attempt may have succeeded
      */
-    private record Outcome(Answer answer, boolean repeated) {}
+    private record Outcome(Response answer, boolean repeated) {}
 
     private interface Work {
         void run() throws InterruptedException;
@@ -111,9 +111,9 @@ final class SteadyObjects implements AutoCloseable {
         for (int object = 0; !stop; object++) {
             String name = writer + "-" + object;
             writings.begins(name);
-            Version version = null;
+            ObjectVersion version = null;
             for (int i = 0; i < VERSIONS && !stop; i++) {
-                Version known = version;
+                ObjectVersion known = version;
                 String text = name + " " + i;
                 version = written(
                         number++,
@@ -129,17 +129,17 @@ final class SteadyObjects implements AutoCloseable {
         }
     }
 
-    private Version written(int number, String name, String text, Call call) throws InterruptedException {
-        Outcome outcome = insist(number, call);
-        Answer answer = outcome.answer();
+    private ObjectVersion written(int number, String name, String text, Call call) throws InterruptedException {
+        Outcome outcome = retryUntilDefinite(number, call);
+        Response answer = outcome.answer();
         if (answer.status() == 409 && outcome.repeated()) {
             // This object has one writer, so the conflict comes from an earlier attempt whose response was lost.
-            answer = insist(number, server -> server.get(name)).answer();
+            answer = retryUntilDefinite(number, server -> server.get(name)).answer();
         }
         if (answer.status() != 200 && answer.status() != 201) {
             throw new AssertionError("wrote " + text + ": " + outcome + ", then " + answer);
         }
-        Version version = ConfigMaps.version(answer.body());
+        ObjectVersion version = ConfigMaps.version(answer.body());
         if (!version.content().equals(text)) {
             throw new AssertionError("wrote " + text + ": " + outcome + ", found " + version);
         }
@@ -148,7 +148,7 @@ final class SteadyObjects implements AutoCloseable {
 
     private void delete(int number, String name) throws InterruptedException {
         writings.ends(name);
-        Outcome outcome = insist(number, server -> server.delete(name));
+        Outcome outcome = retryUntilDefinite(number, server -> server.delete(name));
         int status = outcome.answer().status();
         if (status != 200 && !(status == 404 && outcome.repeated())) {
             throw new AssertionError("deletion of " + name + ": " + outcome);
@@ -157,12 +157,12 @@ final class SteadyObjects implements AutoCloseable {
     }
 
     /** Retries a call on successive servers until the response is definite. */
-    private Outcome insist(int first, Call call) throws InterruptedException {
+    private Outcome retryUntilDefinite(int first, Call call) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         for (int number = first; ; number++) {
             String what;
             try {
-                Answer answer = call.at(servers.get(number % servers.size()));
+                Response answer = call.at(servers.get(number % servers.size()));
                 if (answer.status() < 500 && answer.status() != 429) {
                     return new Outcome(answer, number > first);
                 }
@@ -181,9 +181,9 @@ final class SteadyObjects implements AutoCloseable {
     // ---- readers
 
     private void list(ConfigMaps server) throws InterruptedException {
-        Map<String, Fate> before = writings.now();
+        Map<String, ObjectState> before = writings.now();
         try {
-            Answer answer = server.list("");
+            Response answer = server.list("");
             if (answer.status() == 200) {
                 judge("list", before, answer.body());
                 lists.incrementAndGet();
@@ -194,8 +194,8 @@ final class SteadyObjects implements AutoCloseable {
         TimeUnit.MILLISECONDS.sleep(LIST_REST_MILLIS);
     }
 
-    private void judge(String what, Map<String, Fate> before, JsonObject list) {
-        for (String fault : ListJudge.faults(before, ConfigMaps.versions(list), writings.now())) {
+    private void judge(String what, Map<String, ObjectState> before, JsonObject list) {
+        for (String fault : ListChecker.violations(before, ConfigMaps.versions(list), writings.now())) {
             faults.add(what + " at " + ConfigMaps.revision(list) + ", " + fault);
         }
     }
@@ -229,7 +229,7 @@ final class SteadyObjects implements AutoCloseable {
         for (SteadyWatch watch : watches) {
             watch.await(writings.lastRevision());
             watch.end().ifPresent(end -> faults.add("a watch has a gap: " + end));
-            faults.addAll(WatchJudge.faults(watch.events(), writings));
+            faults.addAll(ObjectWatchChecker.violations(watch.events(), writings));
             resumed += watch.resumed();
             events += watch.events().size();
         }

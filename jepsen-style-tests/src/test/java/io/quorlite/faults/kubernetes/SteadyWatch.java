@@ -2,8 +2,8 @@ package io.quorlite.faults.kubernetes;
 
 import com.google.gson.JsonObject;
 import io.quorlite.faults.Waiting;
-import io.quorlite.faults.kubernetes.judging.Event;
-import io.quorlite.faults.kubernetes.judging.Event.Kind;
+import io.quorlite.faults.kubernetes.judging.ObjectEvent;
+import io.quorlite.faults.kubernetes.judging.ObjectEvent.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ final class SteadyWatch implements AutoCloseable {
     private static final long RETRY_PAUSE_MILLIS = 50;
 
     private final ConfigMaps objects;
-    private final ConcurrentLinkedQueue<Event> events = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<ObjectEvent> events = new ConcurrentLinkedQueue<>();
     private final Thread thread = new Thread(this::follow, "watch");
     private volatile long revision;
     private volatile int resumed;
@@ -74,7 +74,7 @@ final class SteadyWatch implements AutoCloseable {
             return;
         }
         if (!type.equals("BOOKMARK")) {
-            events.add(new Event(Kind.valueOf(type), ConfigMaps.version(object)));
+            events.add(new ObjectEvent(Kind.valueOf(type), ConfigMaps.version(object)));
         }
         revision = ConfigMaps.revision(object);
     }
@@ -95,7 +95,7 @@ final class SteadyWatch implements AutoCloseable {
                 () -> revision >= goal || end != null);
     }
 
-    List<Event> events() {
+    List<ObjectEvent> events() {
         return List.copyOf(events);
     }
 

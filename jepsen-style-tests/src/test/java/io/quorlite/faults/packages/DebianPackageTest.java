@@ -3,7 +3,7 @@ package io.quorlite.faults.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class DebianPackageTest {
         Path program = program();
         String older = packaged(program, "1.2.0-SNAPSHOT");
         String newer = packaged(program, "1.2.0");
-        isMadeAlike("1.2.0");
+        assertReproducible("1.2.0");
         try (HostCopy host = new HostCopy(folder)) {
             assertThat(printed(host, "dpkg -i " + older))
                     .contains("There is no node on this host yet. Create one with node-agent init");
@@ -82,7 +82,7 @@ class DebianPackageTest {
     }
 
     private static String printed(HostCopy host, String line) throws IOException, InterruptedException {
-        Command ended = host.run(line);
+        CommandResult ended = host.run(line);
         if (ended.exitCode() != 0) {
             String journal = host.run("journalctl --unit node-agent --output cat --lines 40")
                     .out();
@@ -108,7 +108,7 @@ class DebianPackageTest {
     }
 
     /** Asserts that packaging the same tree again gives a byte-identical package. */
-    private void isMadeAlike(String version) throws Exception {
+    private void assertReproducible(String version) throws Exception {
         Path made = folder.resolve(file(version));
         Path first = Files.move(made, folder.resolve("first.deb"));
         pack(folder.resolve("quorlite-" + version));

@@ -1,6 +1,6 @@
 package io.quorlite.faults.packages;
 
-import io.quorlite.faults.Command;
+import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
 import java.io.File;
@@ -91,7 +91,7 @@ final class HostCopy implements AutoCloseable {
     }
 
     /** Runs a shell command as root in the container, and waits for it to exit. */
-    Command run(String line) throws IOException, InterruptedException {
+    CommandResult run(String line) throws IOException, InterruptedException {
         return RunningCommand.start(
                         Path.of("nsenter"),
                         folder,

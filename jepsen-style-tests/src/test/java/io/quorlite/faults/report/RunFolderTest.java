@@ -6,11 +6,11 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.quorlite.faults.checkers.Verdict;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryRecorder;
-import io.quorlite.faults.history.Outcome;
-import io.quorlite.faults.history.Request;
+import io.quorlite.faults.history.RecordedRequest;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.WorkloadRequest;
 import io.quorlite.faults.simulation.SimulatedRun;
@@ -75,7 +75,7 @@ class RunFolderTest {
 
     @Test
     void historyTextCannotCloseScriptElement() throws IOException {
-        Request odd = new WorkloadRequest.SetAdd("</script><script>alert(1)", "{{style}}");
+        RecordedRequest odd = new WorkloadRequest.SetAdd("</script><script>alert(1)", "{{style}}");
         String page = page(List.of(new HistoryLine.Invoked(0, 0, "n1", odd)));
 
         assertThat(page.split("</script>", -1)).hasSize(3);
@@ -94,7 +94,7 @@ class RunFolderTest {
         List<HistoryLine> lines = new ArrayList<>();
         for (int i = 0; i < Timeline.OPERATIONS_MAX + 5; i++) {
             lines.add(new HistoryLine.Invoked(i, 0, "n1", new WorkloadRequest.BankRead()));
-            lines.add(new HistoryLine.Completed(i, 0, Outcome.OK, new Response.Done(), null));
+            lines.add(new HistoryLine.Completed(i, 0, CallOutcome.OK, new Response.Done(), null));
         }
 
         String page = page(lines);

@@ -1,10 +1,10 @@
 package io.quorlite.faults.simulation;
 
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
-import io.quorlite.faults.history.Outcome;
-import io.quorlite.faults.history.Request;
+import io.quorlite.faults.history.RecordedRequest;
 import io.quorlite.faults.history.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,38 +15,38 @@ public final class Script {
     private int processes;
 
     /** Adds an invocation, and returns the process number for its completion. */
-    public int begin(Request request) {
+    public int begin(RecordedRequest request) {
         return begin("n1", request);
     }
 
-    public int begin(String node, Request request) {
+    public int begin(String node, RecordedRequest request) {
         lines.add(new HistoryLine.Invoked(now(), processes, node, request));
         return processes++;
     }
 
     public Script ok(int process, Response response) {
-        lines.add(new HistoryLine.Completed(now(), process, Outcome.OK, response, null));
+        lines.add(new HistoryLine.Completed(now(), process, CallOutcome.OK, response, null));
         return this;
     }
 
     public Script unknown(int process) {
         lines.add(new HistoryLine.Completed(
-                now(), process, Outcome.INFO, null, new Failure(Failure.Kind.NO_ANSWER, "deadline")));
+                now(), process, CallOutcome.INFO, null, new Failure(Failure.Kind.NO_ANSWER, "deadline")));
         return this;
     }
 
     public Script fail(int process) {
         lines.add(new HistoryLine.Completed(
-                now(), process, Outcome.FAIL, null, new Failure(Failure.Kind.REFUSED, "no leader")));
+                now(), process, CallOutcome.FAIL, null, new Failure(Failure.Kind.REFUSED, "no leader")));
         return this;
     }
 
     /** Adds a successful call that overlaps no other line. */
-    public Script call(Request request, Response response) {
+    public Script call(RecordedRequest request, Response response) {
         return ok(begin(request), response);
     }
 
-    public Script callAt(String node, Request request, Response response) {
+    public Script callAt(String node, RecordedRequest request, Response response) {
         return ok(begin(node, request), response);
     }
 

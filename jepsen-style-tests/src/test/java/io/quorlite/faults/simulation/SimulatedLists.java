@@ -1,10 +1,10 @@
 package io.quorlite.faults.simulation;
 
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryLine.Completed;
 import io.quorlite.faults.history.ListStep;
-import io.quorlite.faults.history.Outcome;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.WorkloadRequest.ListTxn;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class SimulatedLists {
     private final double unknownShare;
     private final SortedMap<String, List<Long>> lists = new TreeMap<>();
     private final List<HistoryLine> lines = new ArrayList<>();
-    private final List<ListTxn> adrift = new ArrayList<>();
+    private final List<ListTxn> timedOut = new ArrayList<>();
     private long elements;
     private int processes;
 
@@ -64,38 +64,38 @@ public final class SimulatedLists {
             } else {
                 step(open, open.get(random.nextInt(open.size())));
             }
-            if (!adrift.isEmpty() && random.nextInt(5) == 0) {
-                apply(adrift.remove(random.nextInt(adrift.size())));
+            if (!timedOut.isEmpty() && random.nextInt(5) == 0) {
+                apply(timedOut.remove(random.nextInt(timedOut.size())));
             }
         }
         List<ListStep> reads = lists.keySet().stream().map(ListStep::read).toList();
         int process = processes++;
         lines.add(new HistoryLine.Invoked(lines.size(), process, "n1", new ListTxn(reads)));
         lines.add(new Completed(
-                lines.size(), process, Outcome.OK, new Response.ListTxnResult(apply(new ListTxn(reads))), null));
+                lines.size(), process, CallOutcome.OK, new Response.ListTxnResult(apply(new ListTxn(reads))), null));
     }
 
     private void step(List<Open> open, Open txn) {
         double chance = random.nextDouble();
         if (chance < unknownShare / 2) {
             if (txn.done == null) {
-                adrift.add(txn.txn);
+                timedOut.add(txn.txn);
             }
-            end(open, txn, Outcome.INFO);
+            end(open, txn, CallOutcome.INFO);
         } else if (txn.done != null) {
-            end(open, txn, Outcome.OK);
+            end(open, txn, CallOutcome.OK);
         } else if (chance > 0.97) {
-            end(open, txn, Outcome.FAIL);
+            end(open, txn, CallOutcome.FAIL);
         } else {
             txn.done = apply(txn.txn);
         }
     }
 
-    private void end(List<Open> open, Open txn, Outcome outcome) {
+    private void end(List<Open> open, Open txn, CallOutcome outcome) {
         open.remove(txn);
         List<ListStep> done = txn.done;
         lines.add(
-                outcome == Outcome.OK && done != null
+                outcome == CallOutcome.OK && done != null
                         ? new Completed(lines.size(), txn.process, outcome, new Response.ListTxnResult(done), null)
                         : new Completed(lines.size(), txn.process, outcome, null, REFUSED));
     }

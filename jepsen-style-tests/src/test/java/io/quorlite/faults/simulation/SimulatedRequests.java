@@ -1,10 +1,10 @@
 package io.quorlite.faults.simulation;
 
-import io.quorlite.faults.history.Compare;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.HistoryLine;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.Outcome;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +24,7 @@ final class SimulatedRequests {
 
     /** Notes a completed call. A lease becomes usable after its grant is acknowledged. */
     void ended(StoreRequest request, HistoryLine.Completed line) {
-        if (request instanceof StoreRequest.LeaseGrant grant && line.outcome() == Outcome.OK) {
+        if (request instanceof StoreRequest.LeaseGrant grant && line.outcome() == CallOutcome.OK) {
             leases.add(grant.id());
         }
     }
@@ -37,7 +37,7 @@ final class SimulatedRequests {
         } else if (kind < 55) {
             return range();
         } else if (kind < 65) {
-            return new StoreRequest.DeleteRange(random.nextInt(4) == 0 ? page() : KeyRange.single(key()), true);
+            return new StoreRequest.DeleteRange(random.nextInt(4) == 0 ? page() : RecordedRange.single(key()), true);
         } else if (kind < 85) {
             return txn();
         } else if (kind < 88) {
@@ -53,7 +53,7 @@ final class SimulatedRequests {
     }
 
     private StoreRequest range() {
-        KeyRange range = random.nextBoolean() ? KeyRange.single(key()) : page();
+        RecordedRange range = random.nextBoolean() ? RecordedRange.single(key()) : page();
         long revision = random.nextInt(4) == 0 ? Math.max(1, store.revision() - random.nextInt(15) + 2) : 0;
         boolean serializable = revision == 0 && random.nextInt(4) == 0;
         return new StoreRequest.Range(range, revision, random.nextInt(4), serializable, false);
@@ -67,22 +67,22 @@ final class SimulatedRequests {
             writes.add(
                     random.nextBoolean()
                             ? new StoreRequest.Put(other, value())
-                            : new StoreRequest.DeleteRange(KeyRange.single(other), false));
+                            : new StoreRequest.DeleteRange(RecordedRange.single(other), false));
         }
         long expected = random.nextInt(3) == 0 ? 0 : Math.max(0, store.revision() - random.nextInt(6));
         return new StoreRequest.Txn(
-                random.nextInt(3) == 0 ? List.of() : List.of(Compare.modRevision(one, expected)),
+                random.nextInt(3) == 0 ? List.of() : List.of(TxnCondition.modRevision(one, expected)),
                 writes,
-                List.of(new StoreRequest.Range(KeyRange.single(one))));
+                List.of(new StoreRequest.Range(RecordedRange.single(one))));
     }
 
     private String key() {
         return "k" + random.nextInt(8);
     }
 
-    private KeyRange page() {
+    private RecordedRange page() {
         int from = random.nextInt(8);
-        return new KeyRange("k" + from, "k" + (from + 1 + random.nextInt(3)));
+        return new RecordedRange("k" + from, "k" + (from + 1 + random.nextInt(3)));
     }
 
     private String value() {

@@ -1,10 +1,10 @@
 package io.quorlite.faults.simulation;
 
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryLine.Completed;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.Outcome;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class SimulatedRun {
     private final SimulatedWatches watches;
     private final List<Worker> workers = new ArrayList<>();
     /** Requests that timed out and may still take effect. */
-    private final List<StoreRequest> adrift = new ArrayList<>();
+    private final List<StoreRequest> timedOut = new ArrayList<>();
     /** The expiry time of each lease in nanoseconds, by lease id. */
     private final SortedMap<Long, Long> leaseEnds = new TreeMap<>();
 
@@ -72,8 +72,8 @@ public final class SimulatedRun {
                 begun++;
                 worker.begin();
             }
-            if (!adrift.isEmpty() && random.nextInt(10) == 0) {
-                apply(adrift.remove(random.nextInt(adrift.size())));
+            if (!timedOut.isEmpty() && random.nextInt(10) == 0) {
+                apply(timedOut.remove(random.nextInt(timedOut.size())));
             }
             watches.play(nanos);
         }
@@ -86,10 +86,10 @@ public final class SimulatedRun {
         lines.add(new HistoryLine.Phase(nanos, HistoryLine.Phase.SETTLED));
         for (int node = 1; node <= 3; node++) {
             int process = processes++;
-            StoreRequest.Range everything = new StoreRequest.Range(KeyRange.ALL);
+            StoreRequest.Range everything = new StoreRequest.Range(RecordedRange.ALL);
             lines.add(new HistoryLine.Invoked(++nanos, process, "n" + node, everything));
             lines.add(new Completed(
-                    ++nanos, process, Outcome.OK, store.apply(everything).response(), null));
+                    ++nanos, process, CallOutcome.OK, store.apply(everything).response(), null));
         }
     }
 
@@ -128,12 +128,12 @@ public final class SimulatedRun {
             double chance = random.nextDouble();
             if (chance < unknownShare / 2) {
                 if (answer == null) {
-                    adrift.add(asked);
+                    timedOut.add(asked);
                 }
-                end(new Completed(nanos, process, Outcome.INFO, null, NO_ANSWER));
+                end(new Completed(nanos, process, CallOutcome.INFO, null, NO_ANSWER));
                 process = processes++;
             } else if (answer == null && chance > 0.98) {
-                end(new Completed(nanos, process, Outcome.FAIL, null, REFUSED));
+                end(new Completed(nanos, process, CallOutcome.FAIL, null, REFUSED));
             } else if (answer == null) {
                 answer = asked instanceof StoreRequest.Range range && range.serializable()
                         ? SimulatedStore.Answer.of(store.read(range, lagging()))
@@ -144,7 +144,7 @@ public final class SimulatedRun {
                 end(new Completed(
                         nanos,
                         process,
-                        refused ? Outcome.FAIL : Outcome.OK,
+                        refused ? CallOutcome.FAIL : CallOutcome.OK,
                         refused ? null : given.response(),
                         given.failure()));
             }

@@ -1,12 +1,12 @@
 package io.quorlite.faults.simulation;
 
-import io.quorlite.faults.history.Compare;
 import io.quorlite.faults.history.Failure;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,11 +28,11 @@ public final class SimulatedStore {
         }
     }
 
-    private final List<SortedMap<String, KeyValue>> states = new ArrayList<>();
-    private final List<List<KeyEvent>> log = new ArrayList<>();
+    private final List<SortedMap<String, RecordedKeyValue>> states = new ArrayList<>();
+    private final List<List<RecordedEvent>> log = new ArrayList<>();
     private final SortedMap<Long, Long> leases = new TreeMap<>();
-    private SortedMap<String, KeyValue> state = new TreeMap<>();
-    private List<KeyEvent> pending = new ArrayList<>();
+    private SortedMap<String, RecordedKeyValue> state = new TreeMap<>();
+    private List<RecordedEvent> pending = new ArrayList<>();
     private long compacted;
 
     public SimulatedStore() {
@@ -50,7 +50,7 @@ public final class SimulatedStore {
         return compacted;
     }
 
-    public List<KeyEvent> events(long revision) {
+    public List<RecordedEvent> events(long revision) {
         return log.get((int) revision);
     }
 
@@ -99,9 +99,9 @@ public final class SimulatedStore {
         }
         List<String> keys = state.values().stream()
                 .filter(kv -> kv.lease() == id)
-                .map(KeyValue::key)
+                .map(RecordedKeyValue::key)
                 .toList();
-        keys.forEach(key -> execute(new StoreRequest.DeleteRange(KeyRange.single(key), false)));
+        keys.forEach(key -> execute(new StoreRequest.DeleteRange(RecordedRange.single(key), false)));
         commit();
         return true;
     }
@@ -118,19 +118,20 @@ public final class SimulatedStore {
 
     private Response execute(StoreRequest request) {
         if (request instanceof StoreRequest.Put put) {
-            KeyValue old = state.get(put.key());
+            RecordedKeyValue old = state.get(put.key());
             long next = revision() + 1;
-            KeyValue kv = old == null
-                    ? new KeyValue(put.key(), put.value(), next, next, 1, put.lease())
-                    : new KeyValue(put.key(), put.value(), old.createRevision(), next, old.version() + 1, put.lease());
+            RecordedKeyValue kv = old == null
+                    ? new RecordedKeyValue(put.key(), put.value(), next, next, 1, put.lease())
+                    : new RecordedKeyValue(
+                            put.key(), put.value(), old.createRevision(), next, old.version() + 1, put.lease());
             state.put(put.key(), kv);
-            pending.add(KeyEvent.put(kv, old));
+            pending.add(RecordedEvent.put(kv, old));
             return new Response.PutResult(0, put.prevKv() ? old : null);
         } else if (request instanceof StoreRequest.DeleteRange delete) {
-            List<KeyValue> gone = matching(state, delete.range());
-            for (KeyValue kv : gone) {
+            List<RecordedKeyValue> gone = matching(state, delete.range());
+            for (RecordedKeyValue kv : gone) {
                 state.remove(kv.key());
-                pending.add(KeyEvent.delete(kv.key(), revision() + 1, kv));
+                pending.add(RecordedEvent.delete(kv.key(), revision() + 1, kv));
             }
             return new Response.DeleteResult(0, gone.size(), delete.prevKv() ? gone : List.of());
         } else if (request instanceof StoreRequest.Range range) {
@@ -144,8 +145,8 @@ public final class SimulatedStore {
         throw new AssertionError(request);
     }
 
-    private boolean holds(Compare compare) {
-        KeyValue kv = state.get(compare.range().key());
+    private boolean holds(TxnCondition compare) {
+        RecordedKeyValue kv = state.get(compare.range().key());
         return switch (compare.target()) {
             case MOD -> compare.relation().holds(Long.compare(kv == null ? 0 : kv.modRevision(), compare.number()));
             case VALUE -> kv != null && compare.relation().holds(kv.value().compareTo(compare.text()));
@@ -153,17 +154,17 @@ public final class SimulatedStore {
         };
     }
 
-    private static Response.RangeResult range(StoreRequest.Range range, SortedMap<String, KeyValue> from) {
-        List<KeyValue> all = matching(from, range.range());
+    private static Response.RangeResult range(StoreRequest.Range range, SortedMap<String, RecordedKeyValue> from) {
+        List<RecordedKeyValue> all = matching(from, range.range());
         boolean more = range.limit() > 0 && all.size() > range.limit();
         return new Response.RangeResult(0, more ? all.subList(0, (int) range.limit()) : all, all.size(), more);
     }
 
-    private static List<KeyValue> matching(SortedMap<String, KeyValue> from, KeyRange range) {
+    private static List<RecordedKeyValue> matching(SortedMap<String, RecordedKeyValue> from, RecordedRange range) {
         return from.entrySet().stream()
                 .filter(entry -> range.contains(entry.getKey()))
                 .map(Map.Entry::getValue)
-                .sorted(Comparator.comparing(KeyValue::key))
+                .sorted(Comparator.comparing(RecordedKeyValue::key))
                 .toList();
     }
 

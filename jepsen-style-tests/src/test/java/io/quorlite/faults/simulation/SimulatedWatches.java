@@ -2,8 +2,8 @@ package io.quorlite.faults.simulation;
 
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryLine.WatchHeard.Kind;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.WatchSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class SimulatedWatches {
     void play(long nanos) {
         if (open.size() < OPEN_MAX && random.nextInt(40) == 0) {
             int from = random.nextInt(8);
-            KeyRange range = new KeyRange("k" + from, "k" + (from + 1 + random.nextInt(4)));
+            RecordedRange range = new RecordedRange("k" + from, "k" + (from + 1 + random.nextInt(4)));
             long start = random.nextInt(3) == 0 ? 0 : Math.max(1, store.revision() - 20 + random.nextInt(30));
             open(
                     nanos,
@@ -64,7 +64,7 @@ final class SimulatedWatches {
         }
         for (OpenWatch watch : List.copyOf(open)) {
             if (random.nextInt(6) == 0) {
-                tell(nanos, watch, 1 + random.nextInt(4));
+                deliver(nanos, watch, 1 + random.nextInt(4));
             }
         }
         if (random.nextInt(100) == 0) {
@@ -73,7 +73,7 @@ final class SimulatedWatches {
     }
 
     void finish(long nanos) {
-        open.forEach(watch -> tell(nanos, watch, Integer.MAX_VALUE));
+        open.forEach(watch -> deliver(nanos, watch, Integer.MAX_VALUE));
         open.subList(0, 3)
                 .forEach(watch -> lines.add(new HistoryLine.WatchHeard(
                         nanos, watch.id, Kind.PROGRESS, store.revision(), 0, false, List.of())));
@@ -92,10 +92,10 @@ final class SimulatedWatches {
         }
     }
 
-    private void tell(long nanos, OpenWatch watch, int revisionsMax) {
-        List<KeyEvent> events = new ArrayList<>();
+    private void deliver(long nanos, OpenWatch watch, int revisionsMax) {
+        List<RecordedEvent> events = new ArrayList<>();
         for (int i = 0; i < revisionsMax && watch.next <= store.revision(); i++) {
-            for (KeyEvent event : store.events(watch.next)) {
+            for (RecordedEvent event : store.events(watch.next)) {
                 if (watch.spec.wants(event)) {
                     events.add(watch.spec.prevKv() ? event : event.withoutPrevKv());
                 }
@@ -103,7 +103,7 @@ final class SimulatedWatches {
             watch.next++;
         }
         if (!events.isEmpty()) {
-            KeyEvent last = events.get(events.size() - 1);
+            RecordedEvent last = events.get(events.size() - 1);
             if (watch.spec.fragment()
                     && events.size() > 1
                     && events.get(events.size() - 2).revision() == last.revision()) {
@@ -119,7 +119,7 @@ final class SimulatedWatches {
         }
     }
 
-    private void heard(long nanos, OpenWatch watch, List<KeyEvent> events, boolean fragment) {
+    private void heard(long nanos, OpenWatch watch, List<RecordedEvent> events, boolean fragment) {
         lines.add(new HistoryLine.WatchHeard(nanos, watch.id, Kind.EVENTS, store.revision(), 0, fragment, events));
     }
 

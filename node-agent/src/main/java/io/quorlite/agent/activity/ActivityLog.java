@@ -46,7 +46,7 @@ public final class ActivityLog implements AutoCloseable {
     private final Deque<Event> events = new ArrayDeque<>();
     private int step;
     private @Nullable Counters counters;
-    private @Nullable View view;
+    private @Nullable ClusterView view;
 
     /** Suppliers of the expiry time of the node's certificate and of the set of trusted CAs. */
     public record Certificates(Supplier<@Nullable Instant> end, Supplier<Set<String>> authorities) {
@@ -59,22 +59,22 @@ public final class ActivityLog implements AutoCloseable {
         this.store = store;
         this.calls = calls;
         this.certificates = certificates;
-        note(Kind.STARTED, name + " started");
+        record(Kind.STARTED, name + " started");
     }
 
     /** Creates a log and starts sampling. Close the log before closing the store. */
     public static ActivityLog start(String name, Datastore store, CallCounts calls, Certificates certificates) {
         ActivityLog log = new ActivityLog(name, store, calls, certificates);
-        var unused = log.steps.scheduleAtFixedRate(log::look, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = log.steps.scheduleAtFixedRate(log::sampleSafely, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         return log;
     }
 
     /** Logs an event and records it for display with the next step. */
-    public void note(Kind kind, String text) {
-        note(kind, text, Map.of());
+    public void record(Kind kind, String text) {
+        record(kind, text, Map.of());
     }
 
-    private synchronized void note(Kind kind, String text, Map<String, Object> facts) {
+    private synchronized void record(Kind kind, String text, Map<String, Object> facts) {
         Level level = kind == Kind.TROUBLE || kind == Kind.LOST ? Level.WARN : Level.INFO;
         LoggingEventBuilder line =
                 LOG.atLevel(level).addKeyValue("event", kind.name().toLowerCase(Locale.ROOT));
@@ -88,7 +88,7 @@ public final class ActivityLog implements AutoCloseable {
         }
     }
 
-    private void look() {
+    private void sampleSafely() {
         try {
             step();
         } catch (RuntimeException e) {
@@ -97,16 +97,16 @@ public final class ActivityLog implements AutoCloseable {
     }
 
     synchronized void step() {
-        View before = view;
+        ClusterView before = view;
         Counters earlier = counters;
-        view = View.read(
+        view = ClusterView.read(
                 store,
                 before == null ? Map.of() : before.members(),
                 certificates.end().get(),
                 certificates.authorities().get());
         counters = Counters.read(store, calls);
         if (before != null) {
-            view.since(before).forEach(change -> note(change.kind(), change.text(), change.facts()));
+            view.since(before).forEach(change -> record(change.kind(), change.text(), change.facts()));
         }
         step++;
         if (earlier != null) {

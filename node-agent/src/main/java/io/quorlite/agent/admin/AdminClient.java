@@ -1,11 +1,11 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.Connections;
-import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ public final class AdminClient {
     private static final int CONNECT_MILLIS = 3_000;
 
     /** Enforces timeouts by closing the channel, because a Unix socket channel has no timeout of its own. */
-    private static final ScheduledExecutorService CUTTER = Executors.newSingleThreadScheduledExecutor(task -> {
+    private static final ScheduledExecutorService TIMEOUT_TIMER = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "admin-call-timeout");
         thread.setDaemon(true);
         return thread;
@@ -67,7 +67,7 @@ public final class AdminClient {
     /**
      * Sends a GET request and parses the JSON response.
      *
-     * @throws Refusal if the node returns an error or does not respond
+     * @throws AgentException if the node returns an error or does not respond
      */
     public <T> T get(String path, Class<T> type, Duration timeout) {
         return Json.read(call("GET", path, null, timeout), type);
@@ -76,32 +76,32 @@ public final class AdminClient {
     /**
      * Sends a request with an optional JSON body and returns the response body.
      *
-     * @throws Refusal if the node returns an error or does not respond
+     * @throws AgentException if the node returns an error or does not respond
      */
     public String call(String method, String path, @Nullable Object body, Duration timeout) {
-        HttpReply reply = exchange(method, path, body == null ? "" : Json.write(body), "", timeout);
+        AdminResponse reply = exchange(method, path, body == null ? "" : Json.write(body), "", timeout);
         if (reply.isOk()) {
             return reply.body();
         }
-        throw refusal(path, reply);
+        throw error(path, reply);
     }
 
     /**
      * Sends a request and streams its large response to {@code receiver}.
      *
      * @param timeout the time limit for the complete response
-     * @throws Refusal if the node returns an error or the response is incomplete
+     * @throws AgentException if the node returns an error or the response is incomplete
      */
-    public void download(String method, String path, HttpReply.Receiver receiver, Duration timeout) {
-        HttpReply reply = exchange(method, path, "", "", timeout, receiver);
+    public void download(String method, String path, AdminResponse.Receiver receiver, Duration timeout) {
+        AdminResponse reply = exchange(method, path, "", "", timeout, receiver);
         if (!reply.isOk()) {
-            throw refusal(path, reply);
+            throw error(path, reply);
         }
     }
 
     /** Converts an error response to a request for {@code path} into an exception. */
-    Refusal refusal(String path, HttpReply reply) {
-        return reply.refusal()
+    AgentException error(String path, AdminResponse reply) {
+        return reply.error()
                 .map(told -> OlderNode.explained(told, path, endpoint))
                 .orElseGet(() -> noAgent("HTTP status " + reply.status()));
     }
@@ -110,15 +110,15 @@ public final class AdminClient {
      * Streams a large request body from {@code sender} and returns the response body.
      *
      * @param timeout the time limit until the response
-     * @throws Refusal if the node returns an error or does not respond
+     * @throws AgentException if the node returns an error or does not respond
      */
-    public String upload(String method, String path, HttpReply.Sender sender, Duration timeout) {
-        HttpReply reply =
-                exchange(method, timeout, (in, out, host) -> HttpReply.upload(in, out, host, method, path, sender));
+    public String upload(String method, String path, AdminResponse.Sender sender, Duration timeout) {
+        AdminResponse reply =
+                exchange(method, timeout, (in, out, host) -> AdminResponse.upload(in, out, host, method, path, sender));
         if (reply.isOk()) {
             return reply.body();
         }
-        throw refusal(path, reply);
+        throw error(path, reply);
     }
 
     /**
@@ -126,49 +126,49 @@ public final class AdminClient {
      *
      * @param forwardedFor the forwarding header (see {@link AdminRequest}), or empty if the request is not forwarded
      */
-    HttpReply exchange(String method, String path, String body, String forwardedFor, Duration timeout) {
+    AdminResponse exchange(String method, String path, String body, String forwardedFor, Duration timeout) {
         return exchange(method, path, body, forwardedFor, timeout, null);
     }
 
-    private HttpReply exchange(
+    private AdminResponse exchange(
             String method,
             String path,
             String body,
             String forwardedFor,
             Duration timeout,
-            HttpReply.@Nullable Receiver receiver) {
+            AdminResponse.@Nullable Receiver receiver) {
         Map<String, String> headers = forwardedFor.isEmpty() || endpoint instanceof Endpoint.Local
                 ? Map.of()
                 : Map.of(AdminServer.FORWARDED_FOR, forwardedFor);
         return exchange(
                 method,
                 timeout,
-                (in, out, host) -> HttpReply.exchange(in, out, host, method, path, body, headers, receiver));
+                (in, out, host) -> AdminResponse.exchange(in, out, host, method, path, body, headers, receiver));
     }
 
     /** One request and response on an open connection. */
     private interface Exchange {
-        HttpReply on(InputStream in, OutputStream out, String host) throws IOException;
+        AdminResponse on(InputStream in, OutputStream out, String host) throws IOException;
     }
 
-    private HttpReply exchange(String method, Duration timeout, Exchange exchange) {
+    private AdminResponse exchange(String method, Duration timeout, Exchange exchange) {
         AtomicBoolean cut = new AtomicBoolean();
         try {
             return endpoint instanceof Endpoint.Local local
                     ? local(local, timeout, cut, exchange)
                     : remote((Endpoint.Remote) endpoint, timeout, exchange);
         } catch (IOException e) {
-            throw cut.get() ? late(timeout) : failed(method, e, timeout);
+            throw cut.get() ? timedOut(timeout) : failed(method, e, timeout);
         }
     }
 
-    private HttpReply local(Endpoint.Local local, Duration timeout, AtomicBoolean cut, Exchange exchange)
+    private AdminResponse local(Endpoint.Local local, Duration timeout, AtomicBoolean cut, Exchange exchange)
             throws IOException {
         if (Files.notExists(local.socket())) {
             throw notRunning("the admin socket " + local.socket() + " does not exist");
         }
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(local.socket()))) {
-            Future<?> deadline = CUTTER.schedule(
+            Future<?> deadline = TIMEOUT_TIMER.schedule(
                     () -> {
                         cut.set(true);
                         channel.close();
@@ -184,9 +184,9 @@ public final class AdminClient {
         }
     }
 
-    private HttpReply remote(Endpoint.Remote remote, Duration timeout, Exchange exchange) throws IOException {
+    private AdminResponse remote(Endpoint.Remote remote, Duration timeout, Exchange exchange) throws IOException {
         if (tls == null) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
         }
         int millis = Math.toIntExact(Math.min(timeout.toMillis(), Integer.MAX_VALUE));
@@ -198,8 +198,8 @@ public final class AdminClient {
         }
     }
 
-    private Refusal late(Duration timeout) {
-        return new Refusal(
+    private AgentException timedOut(Duration timeout) {
+        return new AgentException(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
                 "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0
@@ -211,15 +211,15 @@ public final class AdminClient {
      * Converts an I/O failure into an exception. If a modifying request may have reached the node, the message says
      * that its outcome is unknown.
      */
-    Refusal failed(String method, IOException e, Duration timeout) {
-        if (!(e instanceof HttpReply.LostException lost)) {
+    AgentException failed(String method, IOException e, Duration timeout) {
+        if (!(e instanceof AdminResponse.ResponseLostException lost)) {
             return unreachable(e, timeout);
         }
         IOException cause = lost.reason();
         if (method.equals("GET") || isReadTimeout(cause) || isAlert(cause)) {
             return unreachable(cause, timeout);
         }
-        return new Refusal(
+        return new AgentException(
                 ExitCode.TIMEOUT,
                 NO_ANSWER,
                 "The connection to " + endpoint + " closed before a response arrived: " + Connections.reason(cause)
@@ -240,8 +240,8 @@ public final class AdminClient {
         return e instanceof SSLException && message != null && message.contains("fatal alert");
     }
 
-    private Refusal unreachable(IOException e, Duration timeout) {
-        if (e instanceof HttpReply.NotHttpException || isPlainText(e)) {
+    private AgentException unreachable(IOException e, Duration timeout) {
+        if (e instanceof AdminResponse.NotHttpException || isPlainText(e)) {
             return noAgent(e instanceof SSLException ? "data that is not TLS" : "data that is not HTTP");
         }
         if (endpoint instanceof Endpoint.Local local && isDenied(e)) {
@@ -251,10 +251,10 @@ public final class AdminClient {
             return notRunning(Connections.reason(e));
         }
         if (isReadTimeout(e)) {
-            return late(timeout);
+            return timedOut(timeout);
         }
         boolean identity = e instanceof SSLException;
-        return new Refusal(
+        return new AgentException(
                 identity ? ExitCode.IDENTITY : ExitCode.UNREACHABLE,
                 identity ? "TLS" : "UNREACHABLE",
                 endpoint + " is not reachable: " + Connections.reason(e),
@@ -270,16 +270,16 @@ public final class AdminClient {
                 || String.valueOf(e.getMessage()).contains("Permission denied");
     }
 
-    private Refusal noAgent(String answer) {
-        return new Refusal(
+    private AgentException noAgent(String answer) {
+        return new AgentException(
                 ExitCode.UNREACHABLE,
                 "NO_ADMIN_API",
                 "The server at " + endpoint + " is not a node agent's admin API: it responded with " + answer + ".",
                 ADDRESS);
     }
 
-    private Refusal notRunning(String why) {
-        return new Refusal(
+    private AgentException notRunning(String why) {
+        return new AgentException(
                 ExitCode.UNREACHABLE,
                 "NOT_RUNNING",
                 "The node agent is not running on this host: " + why + ".",

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.util.List;
 import java.util.Map;
 
@@ -21,7 +21,7 @@ public record AdminRequest(
         Map<String, String> parameters,
         Map<String, List<String>> query,
         String body,
-        Caller caller,
+        AdminCaller caller,
         String forwardedFor) {
     /**
      * Returns the original client's address, without a port. The forwarding header is trusted only from members and
@@ -29,7 +29,7 @@ public record AdminRequest(
      */
     public String origin() {
         int blank = forwardedFor.indexOf(' ');
-        boolean believed = caller.kind() == Caller.Kind.NODE || caller.kind() == Caller.Kind.LOCAL;
+        boolean believed = caller.kind() == AdminCaller.Kind.NODE || caller.kind() == AdminCaller.Kind.LOCAL;
         return blank >= 0 && believed ? forwardedFor.substring(blank + 1) : caller.address();
     }
 
@@ -50,11 +50,12 @@ public record AdminRequest(
     /**
      * Parses the body as JSON.
      *
-     * @throws Refusal if the body is missing or does not match {@code type}
+     * @throws AgentException if the body is missing or does not match {@code type}
      */
     public <T> T body(Class<T> type) {
         if (body.isBlank()) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", method + " " + target + " requires a request body", "");
+            throw new AgentException(
+                    ExitCode.USAGE, "MALFORMED", method + " " + target + " requires a request body", "");
         }
         return Json.read(body, type);
     }

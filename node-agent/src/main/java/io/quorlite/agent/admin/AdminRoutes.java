@@ -1,12 +1,12 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.JoinRequest;
-import io.quorlite.agent.pki.AuthorityRotation;
+import io.quorlite.agent.pki.CaRotation;
 import io.quorlite.agent.pki.NodeSecurity;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.ProbeReply;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class AdminRoutes {
     }
 
     /** The security components of a node that uses TLS, which other nodes need in order to join it. */
-    public record Secured(Admissions admissions, NodeSecurity certificates, AuthorityRotation rotation) {}
+    public record Secured(Admissions admissions, NodeSecurity certificates, CaRotation rotation) {}
 
     /**
      * Builds the routes.
@@ -82,17 +82,17 @@ public final class AdminRoutes {
                         "DELETE",
                         "/v1/members/{id}",
                         Access.OPERATE,
-                        members.withLostAnswers(leader.onLeader(members::remove)))
+                        members.toleratingLostResponse(leader.onLeader(members::remove)))
                 .add("POST", "/v1/members/{id}/role", Access.OPERATE, leader.onLeader(members::role))
                 .add("POST", "/v1/members/{id}/drain", Access.OPERATE, leader.onLeader(members::drain))
                 .add("POST", "/v1/members/{id}/undrain", Access.OPERATE, leader.onLeader(members::undrain))
-                .add("GET", "/v1/members/{id}/stop", Access.READ, leader.onLeader(members::mayStop))
+                .add("GET", "/v1/members/{id}/stop", Access.READ, leader.onLeader(members::checkStop))
                 .add("POST", "/v1/members/{id}/weight", Access.OPERATE, leader.onLeader(members::weight))
                 .add("POST", "/v1/leader", Access.OPERATE, leader.onLeader(members::moveLeader))
                 .add("POST", "/v1/compact", Access.OPERATE, request -> compact())
                 .add("POST", EventsCleanup.PATH, Access.OPERATE, new EventsCleanup(node.store())::handle)
                 .add("POST", DefragRoute.PATH, Access.OPERATE, new DefragRoute(node)::handle)
-                .add("POST", UpgradeRoute.PATH, Access.OPERATE, request -> new UpgradeRoute(node).end())
+                .add("POST", UpgradeRoute.PATH, Access.OPERATE, request -> new UpgradeRoute(node).finalizeUpgrade())
                 .add("POST", "/v1/stop", Access.OPERATE, request -> stop())
                 .add(
                         "GET",
@@ -105,8 +105,8 @@ public final class AdminRoutes {
         DatabaseRoutes.add(routes, node.store().databases());
         if (secured != null) {
             JoinOperations joins = new JoinOperations(node, secured.admissions());
-            Certificates certificates =
-                    new Certificates(node, secured.certificates(), secured.rotation(), guard, leader);
+            CertificateOperations certificates =
+                    new CertificateOperations(node, secured.certificates(), secured.rotation(), guard, leader);
             routes.add("POST", JoinRequest.PATH, Access.ANYONE, leader.onLeader(joins::join))
                     .add("GET", "/v1/tokens", Access.OPERATE, request -> joins.tokens())
                     .add("POST", "/v1/tokens", Access.OPERATE, joins::createToken)
@@ -122,13 +122,13 @@ public final class AdminRoutes {
                     .add("GET", "/v1/certs", Access.OPERATE, request -> notSecured());
         }
         for (String probe : List.of("/health", "/livez", "/readyz", "/version", "/livez/{check}", "/readyz/{check}")) {
-            routes.addPrompt("GET", probe, Access.ANYONE, this::probe);
+            routes.addAsync("GET", probe, Access.ANYONE, this::probe);
         }
         return routes;
     }
 
     private static Object notSecured() {
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.USAGE,
                 "PLAIN_TEXT",
                 "This node was started without TLS, so it has no join tokens or certificates and other"

@@ -62,22 +62,22 @@ public final class AdminServer implements AutoCloseable {
      */
     private static final int CONNECTIONS_MAX = 64;
     /** The share of the connections that callers without a certificate may use. */
-    private static final int STRANGERS_MAX = CONNECTIONS_MAX / 2;
+    private static final int UNAUTHENTICATED_MAX = CONNECTIONS_MAX / 2;
 
     private final Routes routes;
-    private final Patience.Limits patience;
+    private final RequestTimeoutHandler.Limits timeouts;
     private final HandlerThreads threads = new HandlerThreads();
-    private final RefusalLog refusals = new RefusalLog(line -> LOG.info("{}", line));
+    private final AdminRejectionLog rejections = new AdminRejectionLog(line -> LOG.info("{}", line));
     private final List<EventLoopGroup> loops = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
 
     public AdminServer(Routes routes) {
-        this(routes, Patience.Limits.USUAL);
+        this(routes, RequestTimeoutHandler.Limits.DEFAULT);
     }
 
-    AdminServer(Routes routes, Patience.Limits patience) {
+    AdminServer(Routes routes, RequestTimeoutHandler.Limits timeouts) {
         this.routes = routes;
-        this.patience = patience;
+        this.timeouts = timeouts;
     }
 
     /**
@@ -101,7 +101,7 @@ public final class AdminServer implements AutoCloseable {
     public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
         Class<? extends ServerChannel> type =
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-        Strangers strangers = new Strangers(STRANGERS_MAX);
+        UnauthenticatedConnections strangers = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
         bind(type, new InetSocketAddress(address.host(), address.port()), strangers, channel -> {
             SSLEngine engine = identity.acceptingEngine();
             engine.setWantClientAuth(true); // optional: a joining node has no certificate yet
@@ -138,7 +138,7 @@ public final class AdminServer implements AutoCloseable {
     private void bind(
             Class<? extends ServerChannel> type,
             SocketAddress address,
-            @Nullable Strangers strangers,
+            @Nullable UnauthenticatedConnections strangers,
             Preparation preparation)
             throws IOException {
         EventLoopGroup loop = loop();
@@ -155,15 +155,15 @@ public final class AdminServer implements AutoCloseable {
                                 .addLast(new UploadHandler(routes, threads))
                                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
                                 .addLast(new FlowControlHandler()) // one request at a time, even if pipelined
-                                .addLast(new Patience(patience, strangers))
+                                .addLast(new RequestTimeoutHandler(timeouts, strangers))
                                 .addLast(new ChunkedWriteHandler()) // streams files with flow control
-                                .addLast(new RequestHandler(routes, threads, refusals));
+                                .addLast(new RequestHandler(routes, threads, rejections));
                     }
                 });
         try {
             listening.add(bootstrap.bind(address).syncUninterruptibly().channel());
             if (strangers != null) {
-                var unused = loop.scheduleAtFixedRate(refusals::minuteIsOver, 1, 1, TimeUnit.MINUTES);
+                var unused = loop.scheduleAtFixedRate(rejections::endMinute, 1, 1, TimeUnit.MINUTES);
             }
         } catch (Exception e) { // Netty rethrows checked exceptions undeclared
             throw new IOException("cannot listen on " + address + " for the admin API: " + e.getMessage(), e);

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import java.io.IOException;
@@ -65,11 +65,11 @@ public final class BackupRoute {
             return reply;
         } catch (DatastoreException e) {
             if (e.kind() == DatastoreException.Kind.OVERLOADED) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
             }
             if (e.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "NO_DATABASE",
                         "Cannot create the backup: " + e.getMessage() + ".",

@@ -3,8 +3,8 @@ package io.quorlite.agent.admin;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.ClusterSchedule;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
 import java.time.Duration;
@@ -68,12 +68,12 @@ public final class BackupScheduleRoute {
         long everyMillis = change.every() == null ? known.everyMillis() : checkedMillis(change.every());
         int keep = change.keep() == null ? known.keep() : change.keep();
         if (keep < 1 || keep > BackupSettings.KEEP_MAX) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
         }
         ClusterSchedule next = new ClusterSchedule(change.on() == null ? known.on() : change.on(), everyMillis, keep);
-        var unusedOutcome = Steps.done(
+        var unusedOutcome = ClusterWaits.done(
                 records.commit(SystemTxn.put(ClusterSchedule.RECORD, next.encode())), "saving the backup schedule");
         return shown();
     }
@@ -81,7 +81,7 @@ public final class BackupScheduleRoute {
     private static long checkedMillis(long seconds) {
         Duration every = Duration.ofSeconds(Math.min(Math.max(0, seconds), Integer.MAX_VALUE));
         if (!BackupSettings.isInterval(every)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "the backup interval must be between 5 s and 366 d, not " + seconds + " s");
         }
         return every.toMillis();

@@ -12,7 +12,7 @@ final class BackupWarnings {
     private BackupWarnings() {}
 
     /** Returns {@code warnings}, plus a warning if automatic backups fail or are overdue. */
-    static List<Warning> warned(List<Warning> warnings, BackupStatus backup) {
+    static List<Warning> withWarnings(List<Warning> warnings, BackupStatus backup) {
         List<Warning> all = new ArrayList<>(warnings);
         if (backup.failure() != null) {
             all.add(new Warning(

@@ -8,5 +8,5 @@ public interface CallerCheck {
     /**
      * Returns the caller for a certificate. A rejected certificate, such as a revoked one, yields an anonymous caller.
      */
-    Caller caller(X509Certificate certificate, String address);
+    AdminCaller caller(X509Certificate certificate, String address);
 }

@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;
@@ -23,7 +23,7 @@ final class ChangesPage implements WatchSink {
     private final long to;
     private long next;
     private int skip;
-    private @Nullable Refusal failure;
+    private @Nullable AgentException failure;
 
     /**
      * Creates a page for the revisions {@code from} to {@code to}, inclusive.
@@ -62,14 +62,14 @@ final class ChangesPage implements WatchSink {
         } else if (message instanceof WatchMessage.Progress progress) {
             endBefore(Math.max(next, progress.revision() + 1));
         } else if (message instanceof WatchMessage.Compacted compacted) {
-            fail(new Refusal(
+            fail(new AgentException(
                     ExitCode.USAGE,
                     "COMPACTED",
                     "Revision " + next + " has been compacted; changes are available after revision "
                             + compacted.compactRevision() + ".",
                     ""));
         } else if (message instanceof WatchMessage.Rejected rejected) {
-            fail(new Refusal(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
+            fail(new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
         }
     }
 
@@ -111,7 +111,7 @@ final class ChangesPage implements WatchSink {
 
     @Override
     public synchronized void fail(Throwable cause) {
-        failure = Diagnosis.refusal(cause);
+        failure = ErrorTranslator.toAgentException(cause);
         end.countDown();
     }
 }

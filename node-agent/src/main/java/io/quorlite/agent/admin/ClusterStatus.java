@@ -40,7 +40,7 @@ public record ClusterStatus(
         @Nullable String degraded,
         @Nullable List<DatabaseSummary> databases,
         @Nullable String clusterVersion,
-        @Nullable SqlRoom sqlRoom) {
+        @Nullable SqlQuotaUsage sqlRoom) {
     static final String KIND = "ClusterStatus";
     static final String NO_LEADER = "No leader";
 

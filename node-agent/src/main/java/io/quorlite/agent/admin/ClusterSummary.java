@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.ClusterStatus.Quorum;
 import io.quorlite.agent.admin.ClusterStatus.Warning;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.MemberAttributes;
@@ -30,14 +30,14 @@ final class ClusterSummary {
     private static final String REBUILDING = "CORRUPT rebuilding";
 
     /** A member counts as reachable if the leader has heard from it within this time. */
-    private static final long SILENT_MILLIS_MAX = 2_000;
+    private static final long UNREACHABLE_MILLIS = 2_000;
 
     /** A member rejects writes while more committed entries than this wait to be applied. */
     private static final long APPLY_LAG_MAX = 5_000;
 
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
-    private static final Duration AUTHORITY_WARNING = Duration.ofDays(60);
+    private static final Duration CA_WARNING = Duration.ofDays(60);
 
     private ClusterSummary() {}
 
@@ -46,7 +46,7 @@ final class ClusterSummary {
      *
      * @param damaged whether the member has reported that its data is corrupt
      */
-    record Known(
+    record KnownMember(
             Member member,
             MemberAttributes attributes,
             @Nullable NodeRecord nodeRecord,
@@ -62,7 +62,8 @@ final class ClusterSummary {
          */
         @Nullable String notYet(Instant now) {
             return now.isBefore(begin)
-                    ? "clients cannot connect until " + begin + ", in " + Durations.words(Duration.between(now, begin))
+                    ? "clients cannot connect until " + begin + ", in "
+                            + DurationText.format(Duration.between(now, begin))
                             + ": the cluster's certificates are not valid yet, because the clock was ahead when they"
                             + " were issued. Replace them: node-agent certs rotate-ca"
                     : null;
@@ -70,19 +71,19 @@ final class ClusterSummary {
     }
 
     /** A member's status response, or the reason why there is none. */
-    record Answer(@Nullable NodeStatus status, String failure) {
-        static final Answer NOT_ASKED = new Answer(null, "");
+    record MemberResponse(@Nullable NodeStatus status, String failure) {
+        static final MemberResponse NOT_ASKED = new MemberResponse(null, "");
 
-        static Answer of(NodeStatus status) {
-            return new Answer(status, "");
+        static MemberResponse of(NodeStatus status) {
+            return new MemberResponse(status, "");
         }
 
-        static Answer failed(String reason) {
-            return new Answer(null, reason);
+        static MemberResponse failed(String reason) {
+            return new MemberResponse(null, reason);
         }
     }
 
-    static ClusterStatus of(NodeStatus local, List<Known> known, Map<Long, Answer> answers, Instant now) {
+    static ClusterStatus of(NodeStatus local, List<KnownMember> known, Map<Long, MemberResponse> answers, Instant now) {
         return of(local, known, answers, Validity.EVER, BackupStatus.NONE, now);
     }
 
@@ -93,16 +94,16 @@ final class ClusterSummary {
      */
     static ClusterStatus of(
             NodeStatus local,
-            List<Known> known,
-            Map<Long, Answer> answers,
+            List<KnownMember> known,
+            Map<Long, MemberResponse> answers,
             Validity authority,
             BackupStatus backup,
             Instant now) {
         NodeStatus leader = leader(answers);
         List<MemberStatus> members = known.stream()
                 .sorted(Comparator.comparing(one -> one.member().name()))
-                .map(one ->
-                        member(one, answers.getOrDefault(one.member().id(), Answer.NOT_ASKED), leader, local, known))
+                .map(one -> member(
+                        one, answers.getOrDefault(one.member().id(), MemberResponse.NOT_ASKED), leader, local, known))
                 .toList();
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
@@ -112,7 +113,7 @@ final class ClusterSummary {
         int tolerance = tolerance(voters, quorum, known, answers, local);
         List<String> alarms = alarms(answers);
         List<NodeStatus> told = answers.values().stream()
-                .map(Answer::status)
+                .map(MemberResponse::status)
                 .filter(Objects::nonNull)
                 .toList();
         return new ClusterStatus(
@@ -129,16 +130,23 @@ final class ClusterSummary {
                 local.quotaBytes(),
                 members,
                 alarms,
-                SqlRoom.warned(
-                        BackupWarnings.warned(
-                                DiskRoom.warned(
-                                        HeapWarnings.warned(warnings(quorum, members, authority.end(), now), told),
+                SqlQuotaUsage.withWarnings(
+                        BackupWarnings.withWarnings(
+                                DiskSpaceWarnings.withWarnings(
+                                        HeapWarnings.withWarnings(
+                                                warnings(quorum, members, authority.end(), now), told),
                                         answers.values()),
                                 backup),
                         leader == null ? local : leader,
                         told),
                 backup,
-                degraded(members, quorum, alarms, DiskRoom.degraded(answers.values()), local, authority.notYet(now)),
+                degraded(
+                        members,
+                        quorum,
+                        alarms,
+                        DiskSpaceWarnings.degraded(answers.values()),
+                        local,
+                        authority.notYet(now)),
                 DatabaseSummary.of(told, known.size()),
                 null,
                 (leader == null ? local : leader).sqlRoom());
@@ -149,18 +157,23 @@ final class ClusterSummary {
      * corrupt, out of disk space, far behind, without a leader, or receiving a snapshot.
      */
     private static int tolerance(
-            List<MemberStatus> voters, Quorum quorum, List<Known> known, Map<Long, Answer> answers, NodeStatus local) {
+            List<MemberStatus> voters,
+            Quorum quorum,
+            List<KnownMember> known,
+            Map<Long, MemberResponse> answers,
+            NodeStatus local) {
         if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
             return 0; // no member accepts a write
         }
         Set<String> corrupt = known.stream()
-                .filter(Known::damaged)
+                .filter(KnownMember::damaged)
                 .map(one -> NodeRecord.hex(one.member().id()))
                 .collect(Collectors.toSet());
         long dependable = voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
-                    NodeStatus status = answers.getOrDefault(Long.parseUnsignedLong(voter.id(), 16), Answer.NOT_ASKED)
+                    NodeStatus status = answers.getOrDefault(
+                                    Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED)
                             .status();
                     return status == null ? !corrupt.contains(voter.id()) : serves(status);
                 })
@@ -171,7 +184,7 @@ final class ClusterSummary {
     private static boolean serves(NodeStatus status) {
         return status.leaderId() != null
                 && status.alarms().stream().noneMatch(alarm -> alarm.startsWith("CORRUPT"))
-                && DiskRoom.message(status) == null
+                && DiskSpaceWarnings.message(status) == null
                 && !isFarBehind(status);
     }
 
@@ -180,9 +193,9 @@ final class ClusterSummary {
     }
 
     /** Returns the status of the self-declared leader with the highest term, or null if there is none. */
-    private static @Nullable NodeStatus leader(Map<Long, Answer> answers) {
+    private static @Nullable NodeStatus leader(Map<Long, MemberResponse> answers) {
         NodeStatus leader = null;
-        for (Answer answer : answers.values()) {
+        for (MemberResponse answer : answers.values()) {
             NodeStatus status = answer.status();
             if (status != null && status.leads() && (leader == null || status.term() > leader.term())) {
                 leader = status;
@@ -192,10 +205,10 @@ final class ClusterSummary {
     }
 
     /** Returns the leader's name, or null. Falls back to the local node's view if the leader could not be queried. */
-    private static @Nullable String leaderName(NodeStatus local, @Nullable NodeStatus leader, List<Known> known) {
+    private static @Nullable String leaderName(NodeStatus local, @Nullable NodeStatus leader, List<KnownMember> known) {
         String id = leader != null ? leader.id() : local.leaderId();
         return known.stream()
-                .map(Known::member)
+                .map(KnownMember::member)
                 .filter(member -> NodeRecord.hex(member.id()).equals(id))
                 .map(Member::name)
                 .findFirst()
@@ -203,7 +216,11 @@ final class ClusterSummary {
     }
 
     private static MemberStatus member(
-            Known known, Answer answer, @Nullable NodeStatus leader, NodeStatus local, List<Known> all) {
+            KnownMember known,
+            MemberResponse answer,
+            @Nullable NodeStatus leader,
+            NodeStatus local,
+            List<KnownMember> all) {
         Member member = known.member();
         String id = NodeRecord.hex(member.id());
         NodeStatus status = answer.status();
@@ -254,7 +271,7 @@ final class ClusterSummary {
                         .orElse(null);
     }
 
-    private static String role(Known known) {
+    private static String role(KnownMember known) {
         if (!known.member().learner()) {
             return "voter";
         }
@@ -271,14 +288,14 @@ final class ClusterSummary {
                     + " serves no requests");
 
     private static Health health(
-            Known known,
-            Answer answer,
+            KnownMember known,
+            MemberResponse answer,
             NodeStatus.@Nullable Progress progress,
             @Nullable NodeStatus leader,
             int peers) {
         NodeStatus status = answer.status();
         if (status != null) {
-            String disk = DiskRoom.message(status);
+            String disk = DiskSpaceWarnings.message(status);
             if (disk != null) {
                 return new Health("degraded", disk);
             }
@@ -334,7 +351,7 @@ final class ClusterSummary {
             return new Health("healthy", known(peers));
         }
         boolean heard =
-                progress != null && progress.silentMillis() != null && progress.silentMillis() < SILENT_MILLIS_MAX;
+                progress != null && progress.silentMillis() != null && progress.silentMillis() < UNREACHABLE_MILLIS;
         if (known.damaged() && (heard || leader == null)) {
             return BEING_REBUILT; // during startup its admin API is not up yet
         }
@@ -357,9 +374,9 @@ final class ClusterSummary {
                 : "Healthy with " + peers + (peers == 1 ? " known peer" : " known peers");
     }
 
-    private static List<String> alarms(Map<Long, Answer> answers) {
+    private static List<String> alarms(Map<Long, MemberResponse> answers) {
         return answers.values().stream()
-                .map(Answer::status)
+                .map(MemberResponse::status)
                 .filter(status -> status != null)
                 .flatMap(status -> status.alarms().stream())
                 .distinct()
@@ -374,7 +391,7 @@ final class ClusterSummary {
             warnings.add(new Warning(
                     "W-TWO-VOTERS", "2 voters tolerate 0 failures: losing either stops writes. Add one more node."));
         }
-        if (authorityEnd.minus(AUTHORITY_WARNING).isBefore(now)) {
+        if (authorityEnd.minus(CA_WARNING).isBefore(now)) {
             warnings.add(
                     new Warning(
                             "W-AUTHORITY",
@@ -393,7 +410,7 @@ final class ClusterSummary {
             } else if (left != null && left.compareTo(CERTIFICATE_WARNING) < 0 && left.toHours() > 1) {
                 warnings.add(new Warning(
                         "W-CERTIFICATE",
-                        "the certificate of " + member.name() + " expires in " + Durations.words(left)
+                        "the certificate of " + member.name() + " expires in " + DurationText.format(left)
                                 + " and has not been renewed"));
             }
         }

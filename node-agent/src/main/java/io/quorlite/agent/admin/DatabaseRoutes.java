@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatastoreException;
@@ -53,7 +53,7 @@ public final class DatabaseRoutes {
 
     private Object drop(AdminRequest request) throws InterruptedException {
         String name = request.parameter("name");
-        if (!Steps.done(databases.drop(name), "dropping database " + name)) {
+        if (!ClusterWaits.done(databases.drop(name), "dropping database " + name)) {
             throw missing(name);
         }
         return new Names(databases.names());
@@ -67,15 +67,15 @@ public final class DatabaseRoutes {
             String message = "Cannot export database " + name + ": " + e.getMessage();
             throw switch (e.kind()) {
                 case KEY_NOT_FOUND -> missing(name);
-                case OVERLOADED -> new Refusal(ExitCode.CONFLICT, "EXPORT_UNDER_WAY", message, "");
+                case OVERLOADED -> new AgentException(ExitCode.CONFLICT, "EXPORT_UNDER_WAY", message, "");
                 case NO_LEADER ->
-                    new Refusal(
+                    new AgentException(
                             ExitCode.NO_LEADER,
                             "MAY_LACK_WRITES",
                             message,
                             "Use --stale to export this node's local data, which may lack recent writes.");
                 case CORRUPT ->
-                    new Refusal(
+                    new AgentException(
                             ExitCode.CORRUPTION,
                             "LACKS_WRITES",
                             message,
@@ -85,9 +85,9 @@ public final class DatabaseRoutes {
         }
     }
 
-    private Refusal missing(String name) {
+    private AgentException missing(String name) {
         List<String> names = databases.names();
-        return new Refusal(
+        return new AgentException(
                 ExitCode.USAGE,
                 "NO_DATABASE",
                 "Database " + name + " does not exist.",

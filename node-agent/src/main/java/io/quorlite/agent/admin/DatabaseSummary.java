@@ -49,10 +49,10 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
         found.forEach((name, each) -> {
             List<String> words = new ArrayList<>();
             if (lacking.containsKey(name)) {
-                words.add(copies(lacking.get(name), all));
+                words.add(snapshotMessage(lacking.get(name), all));
             }
             if (roomless.containsKey(name)) {
-                words.add(rooms(roomless.get(name)));
+                words.add(diskSpaceMessage(roomless.get(name)));
             }
             summaries.add(new DatabaseSummary(
                     name,
@@ -70,7 +70,7 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
      * @param without the names of those members
      * @param all the total number of members
      */
-    private static String copies(List<String> without, int all) {
+    private static String snapshotMessage(List<String> without, int all) {
         return without.size() == all
                 ? "no node has an intact replica: restore a backup, or export the remaining data and drop"
                         + " the database"
@@ -78,7 +78,7 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
                         + " a snapshot from another node";
     }
 
-    private static String rooms(List<String> without) {
+    private static String diskSpaceMessage(List<String> without) {
         return String.join(", ", without.stream().sorted().toList())
                 + (without.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space");
     }

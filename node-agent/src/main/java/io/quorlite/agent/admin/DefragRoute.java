@@ -1,10 +1,10 @@
 package io.quorlite.agent.admin;
 
 import com.google.gson.JsonObject;
-import io.quorlite.agent.http.HttpReply;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.http.AdminResponse;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.DefragmentResult;
 import io.quorlite.replication.Member;
@@ -41,7 +41,8 @@ public final class DefragRoute {
      * @param member the member's name or ID; null for the node that receives the request
      * @param timeoutSeconds the time after which defragmentation stops with a partial result; null for one minute
      */
-    public record Wish(@Nullable String member, @Nullable Long timeoutSeconds) {}
+    public record DefragRequest(
+            @Nullable String member, @Nullable Long timeoutSeconds) {}
 
     /**
      * The result of a defragmentation.
@@ -49,10 +50,10 @@ public final class DefragRoute {
      * @param bytesBefore the previous size of the database files
      * @param complete false if the timeout expired first; the next call continues the work
      */
-    public record Given(String member, long bytesBefore, long bytesAfter, boolean complete) {}
+    public record DefragResult(String member, long bytesBefore, long bytesAfter, boolean complete) {}
 
     Object handle(AdminRequest request) throws InterruptedException {
-        Wish wish = wish(request);
+        DefragRequest wish = parseRequest(request);
         long seconds = wish.timeoutSeconds() == null ? 60 : wish.timeoutSeconds();
         if (seconds < 1 || seconds > SECONDS_MAX) {
             throw malformed("timeoutSeconds must be between 1 and " + SECONDS_MAX + ", not " + seconds + ".");
@@ -65,57 +66,57 @@ public final class DefragRoute {
                 return forward(request, status.memberId(), member, Duration.ofSeconds(seconds));
             }
         }
-        return here(Duration.ofSeconds(seconds));
+        return defragmentLocally(Duration.ofSeconds(seconds));
     }
 
-    private static Wish wish(AdminRequest request) {
+    private static DefragRequest parseRequest(AdminRequest request) {
         if (request.body().isBlank()) {
-            return new Wish(null, null);
+            return new DefragRequest(null, null);
         }
         for (String field : request.body(JsonObject.class).keySet()) {
             if (!FIELDS.contains(field)) {
                 throw malformed("Unknown field '" + field + "' in the request. Valid fields: member, timeoutSeconds.");
             }
         }
-        return request.body(Wish.class);
+        return request.body(DefragRequest.class);
     }
 
-    private static Refusal malformed(String text) {
-        return new Refusal(ExitCode.USAGE, "MALFORMED", text, "");
+    private static AgentException malformed(String text) {
+        return new AgentException(ExitCode.USAGE, "MALFORMED", text, "");
     }
 
     private AdminReply forward(AdminRequest request, long self, Member member, Duration longest) {
         AdminClient other = node.client(member.id())
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new AgentException(
                         ExitCode.UNREACHABLE,
                         "MEMBER_UNKNOWN",
                         "Cannot forward the request to " + member.name()
                                 + ": it has not published an admin API address.",
                         "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag")));
         String forwardedFor = NodeRecord.hex(self) + " " + request.caller().address();
-        HttpReply reply = other.exchange(
+        AdminResponse reply = other.exchange(
                 request.method(), request.target(), request.body(), forwardedFor.strip(), longest.plus(GRACE));
         if (!reply.isOk()) {
-            throw other.refusal(request.target(), reply);
+            throw other.error(request.target(), reply);
         }
         return AdminReply.json(reply.status(), reply.body());
     }
 
-    private Given here(Duration longest) throws InterruptedException {
+    private DefragResult defragmentLocally(Duration longest) throws InterruptedException {
         try {
             DefragmentResult given = node.store()
                     .defragment(longest)
                     .get(longest.plus(GRACE.dividedBy(2)).toMillis(), TimeUnit.MILLISECONDS);
-            return new Given(node.name(), given.bytesBefore(), given.bytesAfter(), given.complete());
+            return new DefragResult(node.name(), given.bytesBefore(), given.bytesAfter(), given.complete());
         } catch (TimeoutException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
                     "Defragmentation of " + node.name() + " did not finish within " + longest.toSeconds()
                             + " s and is still running.",
                     "");
         } catch (ExecutionException e) {
-            throw Diagnosis.refusal(e);
+            throw ErrorTranslator.toAgentException(e);
         }
     }
 }

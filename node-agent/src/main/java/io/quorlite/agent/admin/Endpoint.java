@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.replication.PeerAddress;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -27,7 +27,7 @@ public sealed interface Endpoint {
     /**
      * Parses the value of {@code --endpoint}.
      *
-     * @throws Refusal if {@code text} is neither {@code unix:///path} nor {@code https://host:port}
+     * @throws AgentException if {@code text} is neither {@code unix:///path} nor {@code https://host:port}
      */
     static Endpoint parse(String text) {
         if (text.startsWith("unix://") && text.length() > "unix://".length()) {
@@ -38,10 +38,10 @@ public sealed interface Endpoint {
                 return new Remote(
                         PeerAddress.parse(text.substring("https://".length()).replaceAll("/$", "")));
             } catch (IllegalArgumentException e) {
-                throw new Refusal(ExitCode.USAGE, "--endpoint: " + e.getMessage());
+                throw new AgentException(ExitCode.USAGE, "--endpoint: " + e.getMessage());
             }
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.USAGE,
                 "--endpoint: '" + text
                         + "' must have the form unix:///path/admin.sock or https://host:2382; plain HTTP is not supported");

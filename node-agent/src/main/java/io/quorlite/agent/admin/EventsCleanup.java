@@ -2,8 +2,8 @@ package io.quorlite.agent.admin;
 
 import com.google.gson.JsonObject;
 import io.quorlite.agent.admin.StoredEvents.Found;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
@@ -43,7 +43,7 @@ public final class EventsCleanup {
      * The number of concurrent lease TTL lookups. API servers attach up to 1,000 events to one lease, so there are few
      * leases.
      */
-    private static final int QUESTIONS_AT_ONCE = 64;
+    private static final int CONCURRENT_TTL_LOOKUPS = 64;
 
     private static final Set<String> FIELDS =
             Set.of("dryRun", "minTTLToKeepSeconds", "namespace", "prefix", "upToRevision", "after");
@@ -63,7 +63,7 @@ public final class EventsCleanup {
     Object handle(AdminRequest request) throws InterruptedException {
         for (String field : request.body(JsonObject.class).keySet()) {
             if (!FIELDS.contains(field)) { // it could be a misspelled dryRun
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "MALFORMED",
                         "Unknown field '" + field + "' in the request; no events were deleted. Valid fields: "
@@ -71,17 +71,17 @@ public final class EventsCleanup {
                         "");
             }
         }
-        return step(request.body(EventsWish.class));
+        return step(request.body(EventsCleanupRequest.class));
     }
 
-    EventsStep step(EventsWish wish) throws InterruptedException {
+    EventsStep step(EventsCleanupRequest wish) throws InterruptedException {
         Read read = new Read(0, List.of(), false);
         for (KeyRange range : StoredEvents.ranges(wish)) {
             if (!read.more()) {
                 read = read.with(read(range, stepEventsMax - read.found().size()));
             }
         }
-        List<Found> doomed = StoredEvents.doomed(read.found(), wish, secondsLeft(read.found(), wish));
+        List<Found> doomed = StoredEvents.toDelete(read.found(), wish, secondsLeft(read.found(), wish));
         List<Found> gone = wish.dryRun() ? doomed : delete(doomed);
         return new EventsStep(
                 wish.dryRun(),
@@ -109,7 +109,7 @@ public final class EventsCleanup {
         if (limit <= 0) {
             return new Read(0, List.of(), true);
         }
-        return Steps.done(
+        return ClusterWaits.done(
                 store.range(Op.Range.of(range, 0, limit), ReadLevel.LINEARIZABLE, Listing::new), "listing events");
     }
 
@@ -139,7 +139,7 @@ public final class EventsCleanup {
      * Returns the remaining TTL in seconds of each event's lease, by lease ID. Events without a lease never expire and
      * have no entry.
      */
-    private Map<Long, Long> secondsLeft(List<Found> found, EventsWish wish) throws InterruptedException {
+    private Map<Long, Long> secondsLeft(List<Found> found, EventsCleanupRequest wish) throws InterruptedException {
         Map<Long, Long> secondsLeft = new HashMap<>();
         if (wish.minTTLToKeepSeconds() == null) {
             return secondsLeft;
@@ -149,12 +149,12 @@ public final class EventsCleanup {
                 .filter(lease -> lease != 0)
                 .distinct()
                 .toList();
-        for (List<Long> some : parts(leases, QUESTIONS_AT_ONCE)) {
+        for (List<Long> some : parts(leases, CONCURRENT_TTL_LOOKUPS)) {
             List<CompletableFuture<LeaseStatus>> asked = some.stream()
                     .map(lease -> store.leaseTimeToLive(lease, false))
                     .toList();
             for (CompletableFuture<LeaseStatus> answer : asked) {
-                LeaseStatus status = Steps.done(answer, "reading the TTLs of the events' leases");
+                LeaseStatus status = ClusterWaits.done(answer, "reading the TTLs of the events' leases");
                 secondsLeft.put(status.id(), status.remainingSeconds());
             }
         }
@@ -180,9 +180,9 @@ public final class EventsCleanup {
 
     private TxnResult deleted(Txn txn, int before) throws InterruptedException {
         try {
-            return Steps.done(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
-        } catch (Refusal e) {
-            throw new Refusal(
+            return ClusterWaits.done(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
+        } catch (AgentException e) {
+            throw new AgentException(
                     e.exitCode(),
                     e.code(),
                     e.getMessage() + " This request deleted " + before + " events before the failure.",

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Streams a file as an HTTP response with flow control, and then closes the connection. */
 final class FileReply {
     private static final Logger LOG = LoggerFactory.getLogger(FileReply.class);
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private FileReply() {}
 
@@ -30,7 +30,7 @@ final class FileReply {
             head.headers().set(HttpHeaderNames.CONTENT_LENGTH, file.size());
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             var unused = ctx.write(head);
-            ChunkedNioFile content = new ChunkedNioFile(file, 0, file.size(), PIECE_BYTES);
+            ChunkedNioFile content = new ChunkedNioFile(file, 0, file.size(), CHUNK_BYTES);
             var unusedEnd = ctx.writeAndFlush(new HttpChunkedInput(content))
                     .addListener(done -> close(file))
                     .addListener(ChannelFutureListener.CLOSE);

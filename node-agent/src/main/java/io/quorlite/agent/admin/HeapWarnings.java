@@ -17,7 +17,7 @@ final class HeapWarnings {
     private HeapWarnings() {}
 
     /** Returns {@code warnings}, plus a warning for each member whose key index is near its limit. */
-    static List<Warning> warned(List<Warning> warnings, Collection<NodeStatus> members) {
+    static List<Warning> withWarnings(List<Warning> warnings, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus member :
                 members.stream().sorted(Comparator.comparing(NodeStatus::name)).toList()) {
@@ -25,8 +25,8 @@ final class HeapWarnings {
             if (index != null && index.isNearLimit()) {
                 all.add(new Warning(
                         "W-HEAP",
-                        "the key index of " + member.name() + " uses " + Sizes.words(index.usedBytes())
-                                + " of its heap limit of " + Sizes.words(index.limitBytes())
+                        "the key index of " + member.name() + " uses " + Sizes.format(index.usedBytes())
+                                + " of its heap limit of " + Sizes.format(index.limitBytes())
                                 + ". At the limit only deletions and compactions are accepted. Delete keys and compact, or"
                                 + " restart the nodes one by one with NODE_AGENT_HEAP="
                                 + HeapLimits.heapFor(index.usedBytes()) + " or more"));

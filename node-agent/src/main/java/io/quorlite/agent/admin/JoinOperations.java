@@ -2,10 +2,10 @@ package io.quorlite.agent.admin;
 
 import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.JoinRequest;
+import io.quorlite.agent.join.JoinTokens;
 import io.quorlite.agent.join.TokenRecord;
-import io.quorlite.agent.join.Tokens;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.replication.Member;
@@ -36,21 +36,22 @@ final class JoinOperations {
     }
 
     Object createToken(AdminRequest request) {
-        TokenWish wish =
-                request.body().isBlank() ? new TokenWish(null, null, null, null, null) : request.body(TokenWish.class);
-        Duration ttl = wish.ttlSeconds() == null ? Tokens.TTL : Duration.ofSeconds(wish.ttlSeconds());
+        CreateTokenRequest wish = request.body().isBlank()
+                ? new CreateTokenRequest(null, null, null, null, null)
+                : request.body(CreateTokenRequest.class);
+        Duration ttl = wish.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(wish.ttlSeconds());
         int uses = wish.uses() == null ? 1 : wish.uses();
         JoinToken token = admissions
                 .tokens()
                 .create(
-                        new Tokens.Wish(
+                        new JoinTokens.CreateRequest(
                                 ttl,
                                 uses,
                                 role(wish.role()),
                                 wish.name(),
                                 Objects.requireNonNullElse(wish.description(), ""),
                                 createdBy(request.caller()),
-                                madeBy(request.caller())),
+                                issuerId(request.caller())),
                         endpoints());
         return new TokenReply(
                 token.text(),
@@ -61,12 +62,12 @@ final class JoinOperations {
                 uses);
     }
 
-    private String createdBy(Caller caller) {
-        return caller.kind() == Caller.Kind.LOCAL ? "operator on " + node.name() : caller.name();
+    private String createdBy(AdminCaller caller) {
+        return caller.kind() == AdminCaller.Kind.LOCAL ? "operator on " + node.name() : caller.name();
     }
 
-    private long madeBy(Caller caller) {
-        return caller.kind() == Caller.Kind.LOCAL
+    private long issuerId(AdminCaller caller) {
+        return caller.kind() == AdminCaller.Kind.LOCAL
                 ? node.store().status().replication().memberId()
                 : caller.keptBy();
     }
@@ -78,7 +79,7 @@ final class JoinOperations {
         try {
             return Role.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, "the role must be auto, voter, standby or spare, not " + word);
+            throw new AgentException(ExitCode.USAGE, "the role must be auto, voter, standby or spare, not " + word);
         }
     }
 
@@ -113,7 +114,7 @@ final class JoinOperations {
         try {
             id = TokenId.parse(request.parameter("id"));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
         return shown(admissions.tokens().revoke(id));
@@ -139,7 +140,7 @@ final class JoinOperations {
                 "state",
                 token.isRevoked()
                         ? "revoked"
-                        : token.isExpired(now) ? "expired" : token.isGood(now) ? "valid" : "used");
+                        : token.isExpired(now) ? "expired" : token.isUsable(now) ? "valid" : "used");
         return shown;
     }
 }

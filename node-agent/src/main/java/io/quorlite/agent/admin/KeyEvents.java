@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;
@@ -36,7 +36,7 @@ final class KeyEvents {
         try {
             long from = KeyRoutes.number(request, "from", 0);
             long wait = Math.min(WAIT_SECONDS_MAX, KeyRoutes.number(request, "wait", WAIT_SECONDS_MAX));
-            Gathered gathered = new Gathered(from);
+            EventCollector gathered = new EventCollector(from);
             WatchStream stream = store.watch(gathered);
             stream.create(WatchRequest.of(KeyRoutes.keys(request), from));
             CompletableFuture.delayedExecutor(wait, TimeUnit.SECONDS).execute(stream::requestProgress);
@@ -48,12 +48,12 @@ final class KeyEvents {
     }
 
     /** Collects events until {@code end} is called. */
-    private static final class Gathered implements WatchSink {
+    private static final class EventCollector implements WatchSink {
         final CompletableFuture<KeyRoutes.EventPage> page = new CompletableFuture<>();
         private final List<KeyRoutes.Event> events = new ArrayList<>();
         private long next;
 
-        Gathered(long from) {
+        EventCollector(long from) {
             next = from;
         }
 
@@ -71,24 +71,24 @@ final class KeyEvents {
                     CompletableFuture.delayedExecutor(GATHER_MILLIS, TimeUnit.MILLISECONDS)
                             .execute(this::end);
                 }
-                more.events().forEach(event -> events.add(told(event)));
+                more.events().forEach(event -> events.add(toEvent(event)));
                 next = events.get(events.size() - 1).revision() + 1;
             } else if (message instanceof WatchMessage.Progress progress) {
                 next = Math.max(next, progress.revision() + 1);
                 end();
             } else if (message instanceof WatchMessage.Compacted compacted) {
-                fail(new Refusal(
+                fail(new AgentException(
                         ExitCode.USAGE,
                         "COMPACTED",
                         "Revision " + next + " has been compacted; changes are available after revision "
                                 + compacted.compactRevision() + ".",
                         ""));
             } else if (message instanceof WatchMessage.Rejected rejected) {
-                fail(new Refusal(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
+                fail(new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), ""));
             }
         }
 
-        private static KeyRoutes.Event told(WatchEvent event) {
+        private static KeyRoutes.Event toEvent(WatchEvent event) {
             KeyValue kv = event.event().kv();
             return new KeyRoutes.Event(
                     event.event().isDelete() ? "delete" : "put",

@@ -1,9 +1,9 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.mvcc.Bytes;
@@ -102,13 +102,13 @@ public final class KeyRoutes {
         routes.add("GET", LIST, Access.OPERATE, keys::list)
                 .add("GET", VALUE, Access.OPERATE, keys::value)
                 .add("GET", FORMS, Access.OPERATE, keys::forms)
-                .addPrompt("GET", EVENTS, Access.OPERATE, new KeyEvents(store)::next);
+                .addAsync("GET", EVENTS, Access.OPERATE, new KeyEvents(store)::next);
     }
 
     private Object list(AdminRequest request) throws InterruptedException {
         long limit = Math.min(PAGE_KEYS_MAX, number(request, "limit", PAGE_KEYS_MAX));
         if (limit < 1) { // the store would treat it as unlimited
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
+            throw new AgentException(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
         }
         long asked = number(request, "revision", 0);
         return read(request, limit, () -> new RangeSink<Page>() {
@@ -140,7 +140,8 @@ public final class KeyRoutes {
 
             @Override
             public void row(RowView row) {
-                forms.merge(StoredForm.of(row.valueArray(), row.valueLength()).text(), 1, Integer::sum);
+                forms.merge(
+                        KubernetesType.of(row.valueArray(), row.valueLength()).text(), 1, Integer::sum);
                 last = row.key();
             }
 
@@ -154,21 +155,21 @@ public final class KeyRoutes {
     private Object value(AdminRequest request) throws InterruptedException {
         Bytes key = KeyText.parse(text(request, "key"));
         Op.Range range = Op.Range.of(KeyRange.single(key), number(request, "revision", 0), 1);
-        RangeResult result = Steps.done(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
+        RangeResult result = ClusterWaits.done(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
         if (result.kvs().isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
+            throw new AgentException(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
         }
         KeyValue found = result.kvs().get(0);
         return new Value(
                 result.revision(),
                 Key.of(found),
-                StoredForm.of(found.valueArray(), found.valueLength()).text(),
+                KubernetesType.of(found.valueArray(), found.valueLength()).text(),
                 Base64.getEncoder().encodeToString(found.value().unsafeArray()));
     }
 
     private <T> T read(AdminRequest request, long limit, Supplier<RangeSink<T>> sink) throws InterruptedException {
         Op.Range range = Op.Range.of(keys(request), number(request, "revision", 0), limit);
-        return Steps.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
+        return ClusterWaits.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
     }
 
     /** Returns the range of keys that have the request's {@code prefix} and come after its {@code after} cursor. */
@@ -188,7 +189,7 @@ public final class KeyRoutes {
         try {
             return text.isEmpty() ? otherwise : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", name + ": '" + text + "' is not an integer", "");
+            throw new AgentException(ExitCode.USAGE, "MALFORMED", name + ": '" + text + "' is not an integer", "");
         }
     }
 }

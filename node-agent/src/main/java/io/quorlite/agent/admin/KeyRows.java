@@ -1,15 +1,15 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.RowView;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import io.quorlite.watch.WatchRequest;
 import io.quorlite.watch.WatchStream;
 import java.util.concurrent.Semaphore;
@@ -28,13 +28,13 @@ public final class KeyRows {
     static final int PAGE_BYTES_MAX = 1 << 20;
 
     private static final int PAGE_ROWS_MAX = 10_000;
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
     private static final long WAIT_SECONDS_MAX = 20;
 
-    private static final long TURN_SECONDS_MAX = 5;
+    private static final long PERMIT_WAIT_SECONDS_MAX = 5;
 
     private final Datastore store;
-    private final Semaphore turn = new Semaphore(1, /* fair= */ true);
+    private final Semaphore permit = new Semaphore(1, /* fair= */ true);
 
     private KeyRows(Datastore store) {
         this.store = store;
@@ -42,8 +42,8 @@ public final class KeyRows {
 
     static void add(Routes routes, Datastore store) {
         KeyRows keys = new KeyRows(store);
-        routes.add("GET", ROWS, Access.OPERATE, request -> keys.paced(request, keys::rows))
-                .add("GET", CHANGES, Access.OPERATE, request -> keys.paced(request, keys::changes));
+        routes.add("GET", ROWS, Access.OPERATE, request -> keys.throttled(request, keys::rows))
+                .add("GET", CHANGES, Access.OPERATE, request -> keys.throttled(request, keys::changes));
     }
 
     private interface Work {
@@ -54,18 +54,18 @@ public final class KeyRows {
      * Reads one page exclusively, then throttles. The pause comes after the permit is released, so that other clients
      * can read meanwhile.
      */
-    private AdminReply paced(AdminRequest request, Work work) throws InterruptedException {
-        if (!turn.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
-            throw new Refusal(
+    private AdminReply throttled(AdminRequest request, Work work) throws InterruptedException {
+        if (!permit.tryAcquire(PERMIT_WAIT_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
+            throw new AgentException(
                     ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
-        Pace pace;
+        Throttle pace;
         Bytes page;
         try {
-            pace = Pace.beside(store::revision);
+            pace = Throttle.whileWriting(store::revision);
             page = work.page(request);
         } finally {
-            turn.release();
+            permit.release();
         }
         pace.step();
         return AdminReply.bytes(page);
@@ -76,11 +76,11 @@ public final class KeyRows {
         long limit = Math.min(PAGE_ROWS_MAX, KeyRoutes.number(request, "limit", PAGE_ROWS_MAX));
         long compacted = store.status().compactRevision();
         if (limit < 1) { // means unlimited to the store, but here requests only the revisions
-            long revision = Steps.done(store.checkLinearizable(), "reading the current revision");
+            long revision = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
         Op.Range range = Op.Range.of(KeyRoutes.keys(request), asked, limit);
-        return Steps.done(
+        return ClusterWaits.done(
                 store.range(range, ReadLevel.LINEARIZABLE, () -> new RangeSink<Bytes>() {
                     private final KeyPage.Writer rows = new KeyPage.Writer();
 
@@ -105,9 +105,9 @@ public final class KeyRows {
     /** Rejects a future revision. Waiting for it would be pointless and would block other readers. */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
-            long newest = Steps.done(store.checkLinearizable(), "reading the current revision");
+            long newest = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "FUTURE_REVISION",
                         "Revision " + revision + " is a future revision; the current revision is " + newest + ".",
@@ -128,7 +128,7 @@ public final class KeyRows {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
             do { // progress is reported once the watch has caught up
                 stream.requestProgress();
-            } while (!page.awaitEnd(LOOK_MILLIS) && System.nanoTime() < end);
+            } while (!page.awaitEnd(POLL_MILLIS) && System.nanoTime() < end);
         } finally {
             stream.close();
         }

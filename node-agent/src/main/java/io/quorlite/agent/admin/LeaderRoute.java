@@ -1,8 +1,8 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.http.HttpReply;
+import io.quorlite.agent.http.AdminResponse;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,7 +18,7 @@ final class LeaderRoute {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);
     private static final Duration CHANGE_OF_LEADER = Duration.ofSeconds(10);
     private static final Duration CALL = Duration.ofSeconds(90);
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final LocalNode node;
     private final Supplier<ReplicationStatus> raftStatus;
@@ -35,7 +35,7 @@ final class LeaderRoute {
                 try {
                     ReplicationStatus status = awaitLeader();
                     return status.isLeader() ? handler.handle(request) : forward(request, status);
-                } catch (Refusal e) {
+                } catch (AgentException e) {
                     // Without a leader nothing was done, so a retry is safe. Only the node that first received the
                     // request retries.
                     boolean again = e.exitCode() == ExitCode.NO_LEADER
@@ -44,7 +44,7 @@ final class LeaderRoute {
                     if (!again) {
                         throw e;
                     }
-                    TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
             }
         };
@@ -59,13 +59,13 @@ final class LeaderRoute {
                 return status;
             }
             if (System.nanoTime() > deadlineNanos) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.NO_LEADER,
                         "NO_LEADER",
                         "No leader: the cluster cannot accept changes until a leader is elected.",
                         "See: node-agent status");
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
@@ -75,24 +75,24 @@ final class LeaderRoute {
      */
     private AdminReply forward(AdminRequest request, ReplicationStatus status) {
         if (!request.forwardedFor().isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_LEADER,
                     "LEADER_CHANGED",
                     "The leader changed during the request, and nothing was changed; try again.",
                     "");
         }
-        return handOn(request, status);
+        return forwardToLeader(request, status);
     }
 
     /** Forwards the request to the leader that {@code status} names. */
-    private AdminReply handOn(AdminRequest request, ReplicationStatus status) {
+    private AdminReply forwardToLeader(AdminRequest request, ReplicationStatus status) {
         AdminClient leader = client(status.leaderId());
         String forwardedFor =
                 NodeRecord.hex(status.memberId()) + " " + request.caller().address();
-        HttpReply reply =
+        AdminResponse reply =
                 leader.exchange(request.method(), request.target(), request.body(), forwardedFor.strip(), CALL);
         if (!reply.isOk()) {
-            throw leader.refusal(request.target(), reply);
+            throw leader.error(request.target(), reply);
         }
         return AdminReply.json(reply.status(), reply.body());
     }
@@ -101,8 +101,8 @@ final class LeaderRoute {
      * Transfers leadership and forwards the request to the new leader. For operations that a leader cannot apply to
      * itself.
      */
-    AdminReply afterAnotherOne(AdminRequest request) throws InterruptedException {
-        return handOn(request, transferLeadership(0));
+    AdminReply transferAndForward(AdminRequest request) throws InterruptedException {
+        return forwardToLeader(request, transferLeadership(0));
     }
 
     /**
@@ -111,9 +111,9 @@ final class LeaderRoute {
      * @return a status that names another member as the leader
      */
     ReplicationStatus transferLeadership(long memberId) throws InterruptedException {
-        Steps.done(node.store().transferLeadership(memberId), "transferring leadership");
+        ClusterWaits.done(node.store().transferLeadership(memberId), "transferring leadership");
         AtomicReference<ReplicationStatus> seen = new AtomicReference<>();
-        Steps.await("another node to become the leader", () -> {
+        ClusterWaits.await("another node to become the leader", () -> {
             ReplicationStatus status = raftStatus.get();
             seen.set(status);
             return status.leaderId() != 0 && status.leaderId() != status.memberId();
@@ -123,7 +123,7 @@ final class LeaderRoute {
 
     private AdminClient client(long leaderId) {
         return node.client(leaderId)
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new AgentException(
                         ExitCode.UNREACHABLE,
                         "LEADER_UNKNOWN",
                         "Cannot forward the request to the leader: it has not published an admin API address. Run"

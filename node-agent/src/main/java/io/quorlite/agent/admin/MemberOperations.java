@@ -1,10 +1,10 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.join.AttributeRecords;
-import io.quorlite.agent.join.Joining;
-import io.quorlite.agent.join.Newcomers;
+import io.quorlite.agent.join.PendingJoin;
+import io.quorlite.agent.join.PendingJoins;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.replication.Member;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberOperations {
     /** How long to wait for a removal to become visible locally after its response was lost. */
-    private static final Duration LOST_ANSWER = Duration.ofSeconds(5);
+    private static final Duration LOST_RESPONSE_WAIT = Duration.ofSeconds(5);
 
     private final LocalNode node;
     private final Datastore store;
     private final AttributeRecords attributes;
-    private final Newcomers newcomers;
+    private final PendingJoins joiningNodes;
     private final VoterGuard guard;
     private final LeaderRoute leader;
 
@@ -39,7 +39,7 @@ final class MemberOperations {
         this.node = node;
         this.store = node.store();
         this.attributes = new AttributeRecords(node.records());
-        this.newcomers = new Newcomers(node.records());
+        this.joiningNodes = new PendingJoins(node.records());
         this.leader = leader;
     }
 
@@ -48,11 +48,11 @@ final class MemberOperations {
      *
      * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the role planner decide
      */
-    record RoleWish(String role) {}
+    record RoleRequest(String role) {}
 
-    record LeaderWish(@Nullable String to) {}
+    record MoveLeaderRequest(@Nullable String to) {}
 
-    record WeightWish(int weight) {}
+    record WeightRequest(int weight) {}
 
     // ---- removal
 
@@ -60,16 +60,16 @@ final class MemberOperations {
      * Wraps {@code removal} to tolerate a lost response. The node that handles a forwarded removal may be the one that
      * is removed, and may stop before it responds.
      */
-    Routes.Handler withLostAnswers(Routes.Handler removal) {
+    Routes.Handler toleratingLostResponse(Routes.Handler removal) {
         return request -> {
             Optional<Member> target = find(request.parameter("id"));
             try {
                 return removal.handle(request);
-            } catch (Refusal e) {
+            } catch (AgentException e) {
                 boolean gone = e.code().equals(AdminClient.NO_ANSWER)
                         && target.isPresent()
-                        && Steps.reached(
-                                () -> find(NodeRecord.hex(target.get().id())).isEmpty(), LOST_ANSWER);
+                        && ClusterWaits.reached(
+                                () -> find(NodeRecord.hex(target.get().id())).isEmpty(), LOST_RESPONSE_WAIT);
                 if (!gone) {
                     throw e;
                 }
@@ -79,9 +79,9 @@ final class MemberOperations {
     }
 
     Object remove(AdminRequest request) throws Exception {
-        Optional<Joining> joining = joiningOnly(request.parameter("id"));
+        Optional<PendingJoin> joining = joiningOnly(request.parameter("id"));
         if (joining.isPresent()) {
-            return takeBack(joining.get());
+            return cancelJoin(joining.get());
         }
         Optional<Member> former = former(request.parameter("id"));
         if (former.isPresent()) {
@@ -90,12 +90,12 @@ final class MemberOperations {
         Member target = member(request.parameter("id"));
         guard.require(QuorumGuard.Action.REMOVE, target, request.flag("force"));
         if (target.id() == ownId()) {
-            return leader.afterAnotherOne(request);
+            return leader.transferAndForward(request);
         }
-        newcomers.giveUp(target.id());
+        joiningNodes.cancel(target.id());
         try {
-            Steps.done(node.members().remove(target.id()), "removing " + target.name());
-        } catch (Refusal e) {
+            ClusterWaits.done(node.members().remove(target.id()), "removing " + target.name());
+        } catch (AgentException e) {
             if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
                 // gives a clearer error if a voter has failed meanwhile
                 guard.require(QuorumGuard.Action.REMOVE, target, false);
@@ -106,15 +106,16 @@ final class MemberOperations {
     }
 
     /** Finds, by name or ID, a node that has been admitted but has not joined the Raft group yet. */
-    private Optional<Joining> joiningOnly(String text) {
-        return find(text).isPresent() ? Optional.empty() : newcomers.find(text);
+    private Optional<PendingJoin> joiningOnly(String text) {
+        return find(text).isPresent() ? Optional.empty() : joiningNodes.find(text);
     }
 
     /** Cancels a pending join. Returns after the join's record is deleted and its use of the token is refunded. */
-    private Object takeBack(Joining joining) throws Exception {
-        newcomers.giveUp(joining.id());
-        Steps.await(
-                "the pending join of " + joining.name() + " to be cancelled", () -> !newcomers.isJoining(joining.id()));
+    private Object cancelJoin(PendingJoin joining) throws Exception {
+        joiningNodes.cancel(joining.id());
+        ClusterWaits.await(
+                "the pending join of " + joining.name() + " to be cancelled",
+                () -> !joiningNodes.isJoining(joining.id()));
         return result(joining.memberId(), joining.name(), "removed");
     }
 
@@ -122,7 +123,7 @@ final class MemberOperations {
 
     Object role(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
-        String word = request.body(RoleWish.class).role().toUpperCase(Locale.ROOT);
+        String word = request.body(RoleRequest.class).role().toUpperCase(Locale.ROOT);
         Role wish = word.equals("AUTO") ? null : parse(word);
         if (wish == Role.STANDBY || wish == Role.SPARE) {
             guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
@@ -131,7 +132,7 @@ final class MemberOperations {
         if (wish == null) {
             return result(target, "auto");
         }
-        boolean reached = Steps.reached(() -> roleOf(target.id()) == wish || !leads());
+        boolean reached = ClusterWaits.reached(() -> roleOf(target.id()) == wish || !leads());
         return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
     }
 
@@ -139,7 +140,7 @@ final class MemberOperations {
         try {
             return Role.valueOf(word);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
         }
@@ -149,7 +150,8 @@ final class MemberOperations {
         Member target = member(request.parameter("id"));
         guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
         draining(target, true);
-        boolean done = Steps.reached(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
+        boolean done =
+                ClusterWaits.reached(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
         return result(target, done ? "drained" : "draining");
     }
 
@@ -165,7 +167,7 @@ final class MemberOperations {
 
     Object weight(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
-        int weight = request.body(WeightWish.class).weight();
+        int weight = request.body(WeightRequest.class).weight();
         attributes.change(target.id(), known -> known.weighing(weight));
         return result(target, "weight " + weight);
     }
@@ -174,12 +176,12 @@ final class MemberOperations {
      * Checks whether the cluster stays available if the member stops temporarily. The check is advisory, because a stop
      * cannot be prevented.
      */
-    Object mayStop(AdminRequest request) throws Exception {
+    Object checkStop(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
         try {
             guard.require(QuorumGuard.Action.STOP, target, false);
             return new StopCheck("");
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             return new StopCheck(e.text().replace("Refused: ", "").replaceFirst(" To override: .*", ""));
         }
     }
@@ -187,11 +189,12 @@ final class MemberOperations {
     // ---- leadership
 
     Object moveLeader(AdminRequest request) throws Exception {
-        String to =
-                request.body().isBlank() ? null : request.body(LeaderWish.class).to();
+        String to = request.body().isBlank()
+                ? null
+                : request.body(MoveLeaderRequest.class).to();
         Member target = to == null ? null : member(to);
         if (target != null && target.learner()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "NO_VOTE",
                     "Refused: " + target.name() + " is not a voter and cannot become the leader.",
@@ -201,7 +204,7 @@ final class MemberOperations {
             return moved(target.name(), target.name());
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "NO_VOTER",
                     "Refused: the cluster has no other voter to transfer leadership to.",
@@ -240,7 +243,7 @@ final class MemberOperations {
 
     private Member member(String text) {
         return find(text)
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new AgentException(
                         ExitCode.USAGE,
                         "NOT_FOUND",
                         "There is no member '" + text + "'. Members: "

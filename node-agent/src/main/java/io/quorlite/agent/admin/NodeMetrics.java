@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.pki.AuthorityRecords;
+import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.tracing.Traces;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
@@ -28,7 +28,7 @@ final class NodeMetrics {
         MetricsText text = new MetricsText();
         text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.")
                 .add(1, "version", node.version());
-        part(text, node);
+        raftRole(text, node);
         certificates(text, node);
         disk(text, node);
         IndexMemory index = node.store().indexMemory();
@@ -50,7 +50,7 @@ final class NodeMetrics {
         return text.toString();
     }
 
-    private static void part(MetricsText text, LocalNode node) {
+    private static void raftRole(MetricsText text, LocalNode node) {
         ReplicationStatus group = node.store().status().replication();
         MetricsText.Metric role =
                 text.gauge("quorlite_role", "Raft role of this node: 1 for the current role, 0 for the others.");
@@ -73,8 +73,8 @@ final class NodeMetrics {
         if (own != null) {
             ends.addSeconds(nanos(own), "certificate", "node");
         }
-        new AuthorityRecords(node.records())
-                .believed().stream()
+        new CaRecords(node.records())
+                .trusted().stream()
                         .findFirst()
                         .ifPresent(signing ->
                                 ends.addSeconds(nanos(signing.getNotAfter().toInstant()), "certificate", "authority"));

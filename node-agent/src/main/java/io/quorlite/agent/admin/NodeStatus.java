@@ -44,7 +44,7 @@ public record NodeStatus(
         List<Progress> progress,
         @Nullable Disk disk,
         @Nullable List<DatabaseStatus> databases,
-        @Nullable SqlRoom sqlRoom,
+        @Nullable SqlQuotaUsage sqlRoom,
         @Nullable IndexMemory indexMemory) {
     static final String KIND = "NodeStatus";
 

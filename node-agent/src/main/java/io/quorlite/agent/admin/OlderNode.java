@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 
 /**
  * Explains errors from nodes of an older version. During an upgrade, such a node rejects a newer route as an unknown
@@ -15,14 +15,14 @@ final class OlderNode {
      *
      * @param target the requested path, which this version knows
      */
-    static Refusal explained(Refusal told, String target, Endpoint endpoint) {
+    static AgentException explained(AgentException told, String target, Endpoint endpoint) {
         String path = target.replaceFirst("\\?.*", "");
         boolean unknown = told.code().equals("METHOD") || ("there is no " + path).equals(told.getMessage());
         if (!unknown) {
             return told;
         }
         boolean here = endpoint instanceof Endpoint.Local;
-        return new Refusal(
+        return new AgentException(
                 ExitCode.VERSION_SKEW,
                 "OLDER_NODE",
                 "The node " + (here ? "on this host" : "at " + endpoint)

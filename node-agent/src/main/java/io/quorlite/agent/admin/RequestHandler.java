@@ -19,9 +19,9 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -39,12 +39,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private final Routes routes;
     private final HandlerThreads threads;
-    private final RefusalLog refusals;
+    private final AdminRejectionLog rejections;
 
-    RequestHandler(Routes routes, HandlerThreads threads, RefusalLog refusals) {
+    RequestHandler(Routes routes, HandlerThreads threads, AdminRejectionLog rejections) {
         this.routes = routes;
         this.threads = threads;
-        this.refusals = refusals;
+        this.rejections = rejections;
     }
 
     @Override
@@ -52,50 +52,50 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         boolean keepAlive = HttpUtil.isKeepAlive(http);
         if (!http.decoderResult().isSuccess()) {
             boolean tooLong = http.decoderResult().cause() instanceof TooLongFrameException;
-            answer(
+            respond(
                     ctx,
                     tooLong
-                            ? refused(
+                            ? error(
                                     ExitCode.USAGE,
                                     "TOO_LONG",
                                     "the request line or headers are too long; a key in the URL may be the cause")
-                            : refused(ExitCode.USAGE, "MALFORMED", "not an HTTP request"),
+                            : error(ExitCode.USAGE, "MALFORMED", "not an HTTP request"),
                     false);
             return;
         }
         QueryStringDecoder uri = new QueryStringDecoder(http.uri());
         Routes.Match match = routes.find(http.method().name(), uri.path());
         if (match == null) {
-            answer(ctx, unknown(uri.path()), keepAlive);
+            respond(ctx, unknown(uri.path()), keepAlive);
             return;
         }
         AdminRequest request = request(ctx.channel(), http, uri, match);
-        if (ForeignPage.wantsChange(request.method(), http.headers())) {
-            answer(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
+        if (CrossSiteRequests.isCrossSiteWrite(request.method(), http.headers())) {
+            respond(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
             return;
         }
         if (!request.caller().may(match.route().access())) {
             String shown = request.caller().problem();
             String problem = shown.isEmpty() ? "no client certificate was presented" : shown;
-            answer(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
+            respond(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
             return;
         }
         ctx.channel().config().setAutoRead(false);
         try {
             var unused = match.route()
                     .answer()
-                    .to(request, threads)
+                    .dispatch(request, threads)
                     .exceptionally(failure -> failed(request, failure))
-                    .thenAccept(reply -> ctx.executor().execute(() -> answer(ctx, reply, keepAlive)));
+                    .thenAccept(reply -> ctx.executor().execute(() -> respond(ctx, reply, keepAlive)));
         } catch (RejectedExecutionException e) {
-            answer(ctx, refused(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
+            respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
         }
     }
 
     private static AdminRequest request(
             Channel channel, FullHttpRequest http, QueryStringDecoder uri, Routes.Match match) {
         String forwardedFor = http.headers().get(AdminServer.FORWARDED_FOR, "");
-        Caller caller = caller(channel);
+        AdminCaller caller = caller(channel);
         return new AdminRequest(
                 http.method().name(),
                 http.uri(),
@@ -110,11 +110,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
      * Identifies the connection's caller. Runs for every request, because the certificate may have been revoked since
      * the previous one.
      */
-    static Caller caller(Channel channel) {
+    static AdminCaller caller(Channel channel) {
         CallerCheck check = channel.attr(CALLER_CHECK).get();
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (check == null || tls == null) {
-            return Caller.LOCAL;
+            return AdminCaller.LOCAL;
         }
         String address = channel.remoteAddress() instanceof InetSocketAddress from
                 ? from.getAddress().getHostAddress()
@@ -123,12 +123,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             X509Certificate leaf = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
             return check.caller(leaf, address);
         } catch (SSLPeerUnverifiedException e) {
-            return new Caller(Caller.Kind.ANONYMOUS, "", address);
+            return new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address);
         }
     }
 
     private static AdminReply failed(AdminRequest request, Throwable failure) {
-        Refusal refusal = Diagnosis.refusal(failure);
+        AgentException refusal = ErrorTranslator.toAgentException(failure);
         if (refusal.exitCode() == ExitCode.INTERNAL_ERROR) {
             LOG.warn("{} {} failed", request.method(), request.target(), failure);
         }
@@ -138,7 +138,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     private AdminReply unknown(String path) {
         String allowed = routes.allowed(path);
         return allowed.isEmpty()
-                ? refused(ExitCode.USAGE, "NOT_FOUND", "there is no " + path)
+                ? error(ExitCode.USAGE, "NOT_FOUND", "there is no " + path)
                 : AdminReply.json(
                         405,
                         Json.write(new ErrorReply(
@@ -150,16 +150,16 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private AdminReply forbidden(AdminRequest request, String problem, String advice) {
-        refusals.refused(
+        rejections.rejected(
                 request.method() + " " + request.target(), request.caller().address(), problem);
-        return refused(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
+        return error(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
     }
 
-    private static AdminReply refused(ExitCode exitCode, String code, String message) {
-        return AdminReply.error(ErrorReply.of(new Refusal(exitCode, code, message, "")));
+    private static AdminReply error(ExitCode exitCode, String code, String message) {
+        return AdminReply.error(ErrorReply.of(new AgentException(exitCode, code, message, "")));
     }
 
-    static void answer(ChannelHandlerContext ctx, AdminReply reply, boolean keepAlive) {
+    static void respond(ChannelHandlerContext ctx, AdminReply reply, boolean keepAlive) {
         if (reply.file() != null) {
             FileReply.send(ctx, reply.status(), reply.contentType(), reply.file());
             return;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.RestoreOptions;
@@ -39,9 +39,9 @@ public final class RestoreRoute {
      */
     public static void add(Routes routes, Datastore store, Path staging, LongConsumer restored) {
         RestoreRoute route = new RestoreRoute(store, restored);
-        routes.addUpload("POST", PATH, Caller.Access.OPERATE, staging, route::restore)
-                .add("POST", PLAN, Caller.Access.OPERATE, route::plan)
-                .add("GET", PATH, Caller.Access.READ, request -> route.progress());
+        routes.addUpload("POST", PATH, AdminCaller.Access.OPERATE, staging, route::restore)
+                .add("POST", PLAN, AdminCaller.Access.OPERATE, route::plan)
+                .add("GET", PATH, AdminCaller.Access.READ, request -> route.progress());
     }
 
     /**
@@ -54,7 +54,7 @@ public final class RestoreRoute {
     private Object plan(AdminRequest request) {
         BackupFacts backup = request.body(BackupFacts.class);
         if (backup.bytes() <= 0 || backup.revision() <= 0) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "MALFORMED",
                     "The restore plan request must include the backup's size (bytes) and revision, both"
@@ -91,8 +91,8 @@ public final class RestoreRoute {
     }
 
     /** Returns the error for a revision bump that is not a number or is out of range. */
-    public static Refusal invalidBump(IllegalArgumentException e) {
-        return new Refusal(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
+    public static AgentException invalidBump(IllegalArgumentException e) {
+        return new AgentException(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
     }
 
     private Object progress() {
@@ -107,7 +107,7 @@ public final class RestoreRoute {
         } catch (IllegalArgumentException e) {
             throw invalidBump(e);
         } catch (DamagedBackupException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION, "DAMAGED_BACKUP", "The backup cannot be used: " + e.getMessage() + ".", "");
         } catch (DatastoreException e) {
             throw refusal(e);
@@ -116,7 +116,7 @@ public final class RestoreRoute {
 
     private static void requireClient(Path file) {
         if (Files.notExists(file)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.INTERRUPTED,
                     "CLIENT_GONE",
                     "The restore was cancelled because the client disconnected; nothing was restored.",
@@ -124,15 +124,15 @@ public final class RestoreRoute {
         }
     }
 
-    private static Refusal refusal(DatastoreException e) {
+    private static AgentException refusal(DatastoreException e) {
         String problem = "Refused: " + e.getMessage() + ".";
         return switch (e.kind()) {
-            case MEMBERSHIP -> new Refusal(ExitCode.REFUSED_UNSAFE, "RESTORE_REFUSED", problem, "");
-            case NO_SPACE -> new Refusal(ExitCode.NO_SPACE, "NO_SPACE", problem, "");
-            case OVERLOADED -> new Refusal(ExitCode.CONFLICT, "RESTORE_UNDER_WAY", problem, "Try again later.");
-            case NO_LEADER, LEADER_CHANGED, TIMEOUT -> new Refusal(ExitCode.NO_LEADER, "NO_LEADER", problem, "");
+            case MEMBERSHIP -> new AgentException(ExitCode.REFUSED_UNSAFE, "RESTORE_REFUSED", problem, "");
+            case NO_SPACE -> new AgentException(ExitCode.NO_SPACE, "NO_SPACE", problem, "");
+            case OVERLOADED -> new AgentException(ExitCode.CONFLICT, "RESTORE_UNDER_WAY", problem, "Try again later.");
+            case NO_LEADER, LEADER_CHANGED, TIMEOUT -> new AgentException(ExitCode.NO_LEADER, "NO_LEADER", problem, "");
             case OUTCOME_UNKNOWN ->
-                new Refusal(
+                new AgentException(
                         ExitCode.TIMEOUT,
                         "OUTCOME_UNKNOWN",
                         "It is not known whether the backup was restored: " + e.getMessage() + ".",

@@ -1,6 +1,6 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,18 +33,18 @@ public final class Routes {
 
     /** A non-blocking request handler. It runs on the I/O thread that serves all connections of its port. */
     @FunctionalInterface
-    public interface PromptHandler {
+    public interface AsyncHandler {
         CompletableFuture<AdminReply> handle(AdminRequest request);
     }
 
     @FunctionalInterface
-    interface Answer {
+    interface Dispatcher {
         /**
          * Dispatches the request to the route's handler.
          *
          * @throws java.util.concurrent.RejectedExecutionException if the handler pool and its queue are full
          */
-        CompletableFuture<AdminReply> to(AdminRequest request, HandlerThreads threads);
+        CompletableFuture<AdminReply> dispatch(AdminRequest request, HandlerThreads threads);
     }
 
     /**
@@ -56,7 +56,7 @@ public final class Routes {
             String method,
             String[] pattern,
             Access access,
-            Answer answer,
+            Dispatcher answer,
             @Nullable Uploads uploads) {
         @Nullable Map<String, String> match(String[] path) {
             if (path.length != pattern.length) {
@@ -99,7 +99,7 @@ public final class Routes {
         return add(method, pattern, access, blocking(access, withFile), uploads);
     }
 
-    private static Answer blocking(Access access, Handler handler) {
+    private static Dispatcher blocking(Access access, Handler handler) {
         return (request, threads) -> {
             CompletableFuture<AdminReply> reply = new CompletableFuture<>();
             threads.of(access).execute(() -> {
@@ -114,11 +114,11 @@ public final class Routes {
     }
 
     /** Adds a route with a non-blocking handler, which holds no thread while a request is pending. */
-    public Routes addPrompt(String method, String pattern, Access access, PromptHandler handler) {
+    public Routes addAsync(String method, String pattern, Access access, AsyncHandler handler) {
         return add(method, pattern, access, (request, threads) -> handler.handle(request), null);
     }
 
-    private Routes add(String method, String pattern, Access access, Answer answer, @Nullable Uploads uploads) {
+    private Routes add(String method, String pattern, Access access, Dispatcher answer, @Nullable Uploads uploads) {
         routes.add(new Route(method, pattern.split("/"), access, answer, uploads));
         return this;
     }

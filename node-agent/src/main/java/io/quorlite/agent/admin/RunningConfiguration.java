@@ -3,7 +3,7 @@ package io.quorlite.agent.admin;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.Setting;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,22 +14,22 @@ import java.util.function.Supplier;
 
 /** The settings in effect in a running node, which can be reloaded without a restart. Thread-safe. */
 public final class RunningConfiguration {
-    private final Supplier<Configuration> again;
-    private final Map<Key, Consumer<Configuration>> hot;
-    private final EnumMap<Key, Setting> inForce = new EnumMap<>(Key.class);
+    private final Supplier<Configuration> reloader;
+    private final Map<Key, Consumer<Configuration>> reloadable;
+    private final EnumMap<Key, Setting> effective = new EnumMap<>(Key.class);
 
     /**
      * Creates the holder.
      *
-     * @param again rereads the configuration as at startup, and throws if it is invalid
-     * @param hot the reloadable settings, each with the action that applies it
+     * @param reloader rereads the configuration as at startup, and throws if it is invalid
+     * @param reloadable the reloadable settings, each with the action that applies it
      */
     public RunningConfiguration(
-            Configuration started, Supplier<Configuration> again, Map<Key, Consumer<Configuration>> hot) {
-        this.again = again;
-        this.hot = new EnumMap<>(hot);
+            Configuration started, Supplier<Configuration> reloader, Map<Key, Consumer<Configuration>> reloadable) {
+        this.reloader = reloader;
+        this.reloadable = new EnumMap<>(reloadable);
         for (Key key : Key.values()) {
-            inForce.put(key, started.get(key));
+            effective.put(key, started.get(key));
         }
     }
 
@@ -44,21 +44,21 @@ public final class RunningConfiguration {
 
     /** Returns the settings in effect. */
     public synchronized Map<Key, Setting> settings() {
-        return new EnumMap<>(inForce);
+        return new EnumMap<>(effective);
     }
 
     /**
      * Rereads the configuration and applies the reloadable settings. Other changed settings are reported on every
      * reload until the node restarts.
      *
-     * @throws Refusal if a setting is invalid; settings that were applied before it stay in effect
+     * @throws AgentException if a setting is invalid; settings that were applied before it stay in effect
      */
     public synchronized List<Change> reload() {
-        Configuration next = again.get();
+        Configuration next = reloader.get();
         List<Change> changes = new ArrayList<>();
         for (Key key : Key.values()) {
             Setting setting = next.get(key);
-            Setting before = Optional.ofNullable(inForce.get(key)).orElse(setting);
+            Setting before = Optional.ofNullable(effective.get(key)).orElse(setting);
             if (!setting.text().equals(before.text())) {
                 changes.add(new Change(key.path(), setting.text(), setting.origin(), changed(key, setting, next)));
             }
@@ -67,12 +67,12 @@ public final class RunningConfiguration {
     }
 
     private State changed(Key key, Setting setting, Configuration next) {
-        Consumer<Configuration> apply = hot.get(key);
+        Consumer<Configuration> apply = reloadable.get(key);
         if (apply == null) {
             return State.NEEDS_RESTART;
         }
         apply.accept(next);
-        inForce.put(key, setting);
+        effective.put(key, setting);
         return State.APPLIED;
     }
 }

@@ -1,9 +1,9 @@
 package io.quorlite.agent.admin;
 
 import io.quorlite.agent.activity.ActivityLog;
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,7 @@ public final class StatusPage {
         try {
             return Long.parseLong(values.get(0));
         } catch (NumberFormatException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "the query parameter 'after' must be an integer step number, not '" + values.get(0) + "'");
         }

@@ -3,8 +3,8 @@ package io.quorlite.agent.admin;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.join.AttributeRecords;
-import io.quorlite.agent.pki.AuthorityRecords;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreStatus;
@@ -46,7 +46,7 @@ public final class StatusSource implements AutoCloseable {
      * The overall timeout for querying one member. It is needed because a DNS lookup can hang and cannot be
      * interrupted.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration OVERALL_TIMEOUT = Duration.ofSeconds(4);
 
     private static final long READ_MILLIS = 500;
     private static final int THREADS = 8;
@@ -103,9 +103,9 @@ public final class StatusSource implements AutoCloseable {
         return databases.isEmpty() ? null : databases;
     }
 
-    private @Nullable SqlRoom sqlRoom() {
+    private @Nullable SqlQuotaUsage sqlRoom() {
         Databases databases = node.store().databases();
-        return databases.quotaBytes() == 0 ? null : new SqlRoom(databases.fileBytes(), databases.quotaBytes());
+        return databases.quotaBytes() == 0 ? null : new SqlQuotaUsage(databases.fileBytes(), databases.quotaBytes());
     }
 
     private NodeStatus.Disk disk() {
@@ -141,30 +141,30 @@ public final class StatusSource implements AutoCloseable {
     public ClusterStatus cluster() {
         NodeStatus local = local();
         AttributeRecords attributes = new AttributeRecords(node.records());
-        Map<Long, ClusterSummary.Answer> answers = new HashMap<>();
-        List<ClusterSummary.Known> known = new ArrayList<>();
-        Map<Long, CompletableFuture<ClusterSummary.Answer>> asked = new HashMap<>();
-        Set<Long> damaged = damaged();
+        Map<Long, ClusterSummary.MemberResponse> answers = new HashMap<>();
+        List<ClusterSummary.KnownMember> known = new ArrayList<>();
+        Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> asked = new HashMap<>();
+        Set<Long> damaged = corruptMembers();
         for (Member member : node.members().all()) {
             NodeRecord nodeRecord = nodeRecord(member.id());
-            known.add(new ClusterSummary.Known(
+            known.add(new ClusterSummary.KnownMember(
                     member, attributes.of(member.id()), nodeRecord, damaged.contains(member.id())));
             if (NodeRecord.hex(member.id()).equals(local.id())) {
-                answers.put(member.id(), ClusterSummary.Answer.of(local));
+                answers.put(member.id(), ClusterSummary.MemberResponse.of(local));
             } else {
                 asked.put(
                         member.id(),
-                        ask(member, nodeRecord, local)
+                        query(member, nodeRecord, local)
                                 .completeOnTimeout(
-                                        ClusterSummary.Answer.failed("timeout"),
-                                        PATIENCE.toMillis(),
+                                        ClusterSummary.MemberResponse.failed("timeout"),
+                                        OVERALL_TIMEOUT.toMillis(),
                                         TimeUnit.MILLISECONDS));
             }
         }
         asked.forEach((id, answer) -> answers.put(id, answer.join()));
         Instant now = Instant.now();
         ClusterVersion version = node.store().version();
-        return ClusterSummary.of(local, known, answers, authority(), BackupStatus.of(node.records(), now), now)
+        return ClusterSummary.of(local, known, answers, caValidity(), BackupStatus.of(node.records(), now), now)
                 .at(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }
 
@@ -172,7 +172,7 @@ public final class StatusSource implements AutoCloseable {
      * Returns the members that have reported their own data as corrupt. Returns none while a CORRUPT alarm is raised
      * for the cluster, because members may then have diverged without it being known which is right.
      */
-    private Set<Long> damaged() {
+    private Set<Long> corruptMembers() {
         Alarms alarms = node.store().alarms();
         return alarms.isRaised(Alarm.Type.CORRUPT)
                 ? Set.of()
@@ -182,9 +182,9 @@ public final class StatusSource implements AutoCloseable {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    private ClusterSummary.Validity authority() {
-        return new AuthorityRecords(node.records())
-                .believed().stream()
+    private ClusterSummary.Validity caValidity() {
+        return new CaRecords(node.records())
+                .trusted().stream()
                         .findFirst()
                         .map(signing -> new ClusterSummary.Validity(
                                 signing.getNotBefore().toInstant(),
@@ -196,9 +196,9 @@ public final class StatusSource implements AutoCloseable {
      * Checks whether a member without an admin API is running, by connecting to its peer address. The leader skips
      * this, because it knows from replication.
      */
-    private CompletableFuture<ClusterSummary.Answer> knock(Member member, NodeStatus local) {
+    private CompletableFuture<ClusterSummary.MemberResponse> probePeerPort(Member member, NodeStatus local) {
         if (local.leads()) {
-            return CompletableFuture.completedFuture(ClusterSummary.Answer.NOT_ASKED);
+            return CompletableFuture.completedFuture(ClusterSummary.MemberResponse.NOT_ASKED);
         }
         PeerAddress address = member.peerAddress();
         return CompletableFuture.supplyAsync(
@@ -206,31 +206,32 @@ public final class StatusSource implements AutoCloseable {
                     try (Socket socket = new Socket()) {
                         socket.connect(
                                 new InetSocketAddress(address.host(), address.port()), (int) MEMBER_TIMEOUT.toMillis());
-                        return ClusterSummary.Answer.NOT_ASKED;
+                        return ClusterSummary.MemberResponse.NOT_ASKED;
                     } catch (SocketTimeoutException e) {
-                        return ClusterSummary.Answer.failed("timeout");
+                        return ClusterSummary.MemberResponse.failed("timeout");
                     } catch (IOException e) {
-                        return ClusterSummary.Answer.failed("cannot connect to " + address);
+                        return ClusterSummary.MemberResponse.failed("cannot connect to " + address);
                     }
                 },
                 callers);
     }
 
-    private CompletableFuture<ClusterSummary.Answer> ask(
+    private CompletableFuture<ClusterSummary.MemberResponse> query(
             Member member, @Nullable NodeRecord nodeRecord, NodeStatus local) {
         if (nodeRecord == null || nodeRecord.admin() == null || node.tls() == null) {
-            return knock(member, local);
+            return probePeerPort(member, local);
         }
         AdminClient client = new AdminClient(Endpoint.parse("https://" + nodeRecord.admin()), node.tls());
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return ClusterSummary.Answer.of(client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
-                    } catch (Refusal e) {
+                        return ClusterSummary.MemberResponse.of(
+                                client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
+                    } catch (AgentException e) {
                         String message = String.valueOf(e.getMessage());
                         int reason = message.indexOf("not reachable: ");
                         String brief = reason >= 0 ? message.substring(reason + "not reachable: ".length()) : message;
-                        return ClusterSummary.Answer.failed(e.code().equals("TIMEOUT") ? "timeout" : brief);
+                        return ClusterSummary.MemberResponse.failed(e.code().equals("TIMEOUT") ? "timeout" : brief);
                     }
                 },
                 callers);

@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.nio.charset.StandardCharsets;
@@ -43,12 +43,12 @@ final class StoredEvents {
     /**
      * Returns the key ranges that remain to be scanned, in order.
      *
-     * @throws Refusal if the namespace or cursor is malformed, because it could match more keys than intended
+     * @throws AgentException if the namespace or cursor is malformed, because it could match more keys than intended
      */
-    static List<KeyRange> ranges(EventsWish wish) {
+    static List<KeyRange> ranges(EventsCleanupRequest wish) {
         String namespace = wish.namespace();
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
         }
         Bytes after = wish.after() == null ? Bytes.EMPTY : decode(wish.after());
@@ -75,7 +75,7 @@ final class StoredEvents {
      *
      * @param secondsLeft the remaining TTL of each lease, if the request filters by TTL
      */
-    static List<Found> doomed(List<Found> found, EventsWish wish, Map<Long, Long> secondsLeft) {
+    static List<Found> toDelete(List<Found> found, EventsCleanupRequest wish, Map<Long, Long> secondsLeft) {
         Long upTo = wish.upToRevision();
         Long keep = wish.minTTLToKeepSeconds();
         return found.stream()
@@ -97,7 +97,7 @@ final class StoredEvents {
         try {
             return Bytes.wrap(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "MALFORMED",
                     "Invalid cursor: 'after' must be the 'next' value of a previous response.",

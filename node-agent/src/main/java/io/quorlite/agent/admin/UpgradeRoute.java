@@ -1,9 +1,9 @@
 package io.quorlite.agent.admin;
 
-import io.quorlite.agent.join.Newcomers;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.join.PendingJoins;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.DatastoreException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -33,11 +33,11 @@ public final class UpgradeRoute {
      */
     public record Finalized(String clusterVersion, boolean changed) {}
 
-    Finalized end() throws InterruptedException {
+    Finalized finalizeUpgrade() throws InterruptedException {
         String before = node.store().version().current().toString();
-        List<String> joining = new Newcomers(node.records()).names();
+        List<String> joining = new PendingJoins(node.records()).names();
         if (!joining.isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "JOINING",
                     "Cannot finalize the upgrade while nodes are joining, because they may run an older version: "
@@ -47,7 +47,7 @@ public final class UpgradeRoute {
         try {
             node.store().finalizeUpgrade().get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
                     "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.",
@@ -59,15 +59,15 @@ public final class UpgradeRoute {
         return new Finalized(now, !now.equals(before));
     }
 
-    private static Refusal refusal(ExecutionException failure) {
-        if (Diagnosis.unwrap(failure) instanceof DatastoreException e
+    private static AgentException refusal(ExecutionException failure) {
+        if (ErrorTranslator.unwrap(failure) instanceof DatastoreException e
                 && e.kind() == DatastoreException.Kind.MEMBERSHIP) {
-            return new Refusal(
+            return new AgentException(
                     ExitCode.VERSION_SKEW,
                     "NOT_ALL_UPGRADED",
                     "The upgrade was not finalized: " + e.getMessage() + ".",
                     "Upgrade or start that node, or remove it if it is permanently lost; see: node-agent status");
         }
-        return Diagnosis.refusal(failure);
+        return ErrorTranslator.toAgentException(failure);
     }
 }

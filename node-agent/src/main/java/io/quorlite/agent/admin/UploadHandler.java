@@ -17,7 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.agent.http.ErrorReply;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UploadHandler extends ChannelInboundHandlerAdapter {
     /** The pipeline event that is fired for each chunk, to reset the request timeout. */
-    static final Object MORE_CAME = new Object();
+    static final Object CHUNK_RECEIVED = new Object();
 
     private final Routes routes;
     private final HandlerThreads threads;
@@ -46,7 +46,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
      *
      * @param access selects the thread pool that writes the file
      */
-    private record Uploading(HttpRequest head, Caller.Access access, Uploads.Upload upload) {}
+    private record Uploading(HttpRequest head, AdminCaller.Access access, Uploads.Upload upload) {}
 
     UploadHandler(Routes routes, HandlerThreads threads) {
         this.routes = routes;
@@ -83,8 +83,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         if (match == null || uploads == null || !head.decoderResult().isSuccess()) {
             return false;
         }
-        Caller.Access access = match.route().access();
-        if (ForeignPage.wantsChange(head.method().name(), head.headers())
+        AdminCaller.Access access = match.route().access();
+        if (CrossSiteRequests.isCrossSiteWrite(head.method().name(), head.headers())
                 || !RequestHandler.caller(ctx.channel()).may(access)) {
             discarding = true;
             ctx.fireChannelRead(withBody(head, "")); // RequestHandler rejects it with the proper error
@@ -93,7 +93,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         try {
             uploading = new Uploading(head, access, uploads.begin(HttpUtil.getContentLength(head, -1L)));
         } catch (IOException | RuntimeException e) {
-            refuse(ctx, e);
+            reject(ctx, e);
             return true;
         }
         ctx.channel().config().setAutoRead(false);
@@ -127,7 +127,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
             });
         } catch (RejectedExecutionException e) {
             pieces.forEach(ReferenceCountUtil::release);
-            refuse(ctx, e);
+            reject(ctx, e);
         }
     }
 
@@ -140,13 +140,13 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     private void written(ChannelHandlerContext ctx, Uploading to, boolean last, @Nullable Throwable failure) {
         writing = false;
         if (failure != null) {
-            refuse(ctx, failure);
+            reject(ctx, failure);
         } else if (last) {
             discarding = true;
             ctx.channel().config().setAutoRead(true);
             ctx.fireChannelRead(withBody(to.head(), to.upload().name()));
         } else {
-            ctx.fireUserEventTriggered(MORE_CAME);
+            ctx.fireUserEventTriggered(CHUNK_RECEIVED);
             if (waiting.isEmpty()) {
                 ctx.read();
             } else {
@@ -155,10 +155,10 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void refuse(ChannelHandlerContext ctx, Throwable reason) {
+    private void reject(ChannelHandlerContext ctx, Throwable reason) {
         discarding = true;
         ctx.channel().config().setAutoRead(true);
-        RequestHandler.answer(ctx, AdminReply.error(ErrorReply.of(Diagnosis.refusal(reason))), false);
+        RequestHandler.respond(ctx, AdminReply.error(ErrorReply.of(ErrorTranslator.toAgentException(reason))), false);
     }
 
     private static FullHttpRequest withBody(HttpRequest head, String body) {

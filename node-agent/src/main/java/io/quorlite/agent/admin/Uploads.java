@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.sqlite.DatabaseCopies;
 import java.io.IOException;
@@ -70,16 +70,17 @@ final class Uploads {
     /**
      * Creates the file for an upload of {@code bytes} bytes.
      *
-     * @throws Refusal if another upload exists or the length is unknown
-     * @throws io.quorlite.sqlite.NoRoomException if there is not enough free disk space
+     * @throws AgentException if another upload exists or the length is unknown
+     * @throws io.quorlite.sqlite.InsufficientSpaceException if there is not enough free disk space
      */
     Upload begin(long bytes) throws IOException {
         if (bytes <= 0) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", "The upload is empty or has no Content-Length header.", "");
+            throw new AgentException(
+                    ExitCode.USAGE, "MALFORMED", "The upload is empty or has no Content-Length header.", "");
         }
-        DatabaseCopies.requireRoom(bytes, directory);
+        DatabaseCopies.requireSpace(bytes, directory);
         if (!taken.compareAndSet(false, true)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "UPLOAD_UNDER_WAY",
                     "Another upload to this node is in progress.",
@@ -97,7 +98,7 @@ final class Uploads {
     Path fileOf(AdminRequest request) {
         String name = request.body();
         if (!name.matches("upload-[0-9a-f-]{36}")) {
-            throw new Refusal(ExitCode.USAGE, "MALFORMED", request.target() + " requires a file upload", "");
+            throw new AgentException(ExitCode.USAGE, "MALFORMED", request.target() + " requires a file upload", "");
         }
         return directory.resolve(name);
     }

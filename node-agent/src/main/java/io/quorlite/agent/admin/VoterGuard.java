@@ -1,7 +1,7 @@
 package io.quorlite.agent.admin;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
@@ -15,23 +15,23 @@ import java.util.concurrent.TimeUnit;
  */
 final class VoterGuard {
     /** The time after which a voter that does not respond counts as down. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /** How long a response proves that a voter is alive, even while other voters are still awaited. */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final ClusterMembers members;
-    private final Duration patience;
+    private final Duration timeout;
 
     VoterGuard(ClusterMembers members) {
-        this(members, PATIENCE);
+        this(members, TIMEOUT);
     }
 
-    VoterGuard(ClusterMembers members, Duration patience) {
+    VoterGuard(ClusterMembers members, Duration timeout) {
         this.members = members;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -39,28 +39,30 @@ final class VoterGuard {
      * have been stopped, so the method polls for a while before it refuses.
      *
      * @param forced whether the operator accepts losing the quorum; the last voter is protected regardless
-     * @throws Refusal if the action is unsafe; the message names a safe alternative
+     * @throws AgentException if the action is unsafe; the message names a safe alternative
      */
     void require(QuorumGuard.Action action, Member target, boolean forced) throws InterruptedException {
         long asked = System.nanoTime();
         while (true) {
             Duration since = Duration.ofNanos(System.nanoTime() - asked);
-            Optional<Refusal> refusal = refusal(action, target, forced, since.compareTo(FRESH) < 0 ? since : FRESH);
+            Optional<AgentException> refusal =
+                    refusal(action, target, forced, since.compareTo(FRESH) < 0 ? since : FRESH);
             if (refusal.isEmpty()) {
                 return;
             }
-            if (since.compareTo(patience) > 0) {
+            if (since.compareTo(timeout) > 0) {
                 throw refusal.get();
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
-    private Optional<Refusal> refusal(QuorumGuard.Action action, Member target, boolean forced, Duration heardWithin) {
+    private Optional<AgentException> refusal(
+            QuorumGuard.Action action, Member target, boolean forced, Duration heardWithin) {
         boolean last =
                 members.all().stream().filter(member -> !member.learner()).allMatch(voter -> voter.id() == target.id());
         return members.refusal(action, target.id(), heardWithin)
                 .filter(text -> !forced || last)
-                .map(text -> new Refusal(ExitCode.REFUSED_UNSAFE, "QUORUM", text, ""));
+                .map(text -> new AgentException(ExitCode.REFUSED_UNSAFE, "QUORUM", text, ""));
     }
 }

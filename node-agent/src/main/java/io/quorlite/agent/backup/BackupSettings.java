@@ -3,7 +3,7 @@ package io.quorlite.agent.backup;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,23 +39,23 @@ public record BackupSettings(
     /**
      * Reads the settings from a configuration. Relative paths are resolved against {@code dataDirectory}.
      *
-     * @throws Refusal if a setting is invalid
+     * @throws AgentException if a setting is invalid
      */
     public static BackupSettings of(Configuration config, Path dataDirectory) {
         String schedule = config.text(Key.BACKUP_SCHEDULE).toLowerCase(Locale.ROOT);
         // some YAML parsers read "on" as a string, others as the boolean true
         boolean on = schedule.equals("on") || schedule.equals("true");
         if (!on && !schedule.equals("off") && !schedule.equals("false")) {
-            throw config.wrong(
+            throw config.invalid(
                     Key.BACKUP_SCHEDULE, "must be on or off, not '" + config.text(Key.BACKUP_SCHEDULE) + "'");
         }
         Duration every = config.duration(Key.BACKUP_EVERY);
         if (!isInterval(every)) {
-            throw config.wrong(Key.BACKUP_EVERY, "must be 5s to 366d, not " + config.text(Key.BACKUP_EVERY));
+            throw config.invalid(Key.BACKUP_EVERY, "must be 5s to 366d, not " + config.text(Key.BACKUP_EVERY));
         }
         long keep = config.number(Key.BACKUP_KEEP, 1);
         if (keep > KEEP_MAX) {
-            throw config.wrong(Key.BACKUP_KEEP, "must be at most " + KEEP_MAX + ", not " + keep);
+            throw config.invalid(Key.BACKUP_KEEP, "must be at most " + KEEP_MAX + ", not " + keep);
         }
         Path root = dataDirectory.toAbsolutePath().normalize();
         String passphraseFile = config.text(Key.BACKUP_PASSPHRASE_FILE, () -> "");

@@ -50,7 +50,7 @@ public record BackupState(
      * wrote it.
      */
     public static BackupState of(Optional<SystemRecord> stored) {
-        return RecordJson.read(stored, BackupState.class).orElse(NONE);
+        return BackupRecordJson.read(stored, BackupState.class).orElse(NONE);
     }
 
     Bytes encode() {

@@ -1,6 +1,6 @@
 package io.quorlite.agent.backup;
 
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.datastore.SystemRecords;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,7 +68,7 @@ public record BackupStatus(
 
     /** Returns the age of the latest backup in human-readable form, or null if there is no backup. */
     public @Nullable String age() {
-        return ageSeconds == null ? null : Durations.words(Duration.ofSeconds(Math.max(1, ageSeconds)));
+        return ageSeconds == null ? null : DurationText.format(Duration.ofSeconds(Math.max(1, ageSeconds)));
     }
 
     /** Returns whether the latest backup is older than twice the backup interval. */

@@ -13,7 +13,7 @@ public record ClusterSchedule(boolean on, long everyMillis, int keep) {
     public static final String RECORD = "backup/schedule";
 
     public static Optional<ClusterSchedule> of(Optional<SystemRecord> stored) {
-        return RecordJson.read(stored, ClusterSchedule.class).filter(one -> one.everyMillis > 0 && one.keep > 0);
+        return BackupRecordJson.read(stored, ClusterSchedule.class).filter(one -> one.everyMillis > 0 && one.keep > 0);
     }
 
     public Bytes encode() {

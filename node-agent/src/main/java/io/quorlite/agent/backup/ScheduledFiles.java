@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class ScheduledFiles {
     private static final String PREFIX = "scheduled-";
     private static final String TIME = "-\\d{8}-\\d{6}\\.db(\\.enc)?";
-    private static final DateTimeFormatter IN_NAMES =
+    private static final DateTimeFormatter FILE_NAME_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path directory;
@@ -35,7 +35,7 @@ public final class ScheduledFiles {
     }
 
     /** Returns whether the file's name marks it as a scheduled backup of the cluster that it belongs to. */
-    public static boolean isOne(Stored stored) {
+    public static boolean isScheduledBackup(Stored stored) {
         return name(stored.file()).matches(prefix(stored.backup().clusterId()) + TIME);
     }
 
@@ -51,11 +51,12 @@ public final class ScheduledFiles {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
-        String unfinished = name(BackupFile.unfinished(Path.of("")));
+        String unfinished = name(BackupFile.temporaryPath(Path.of("")));
         for (Path file : files(TIME + Pattern.quote(unfinished))) {
             Files.deleteIfExists(file);
         }
-        return directory.resolve(prefix(clusterId) + "-" + IN_NAMES.format(now) + (encrypted ? ".db.enc" : ".db"));
+        return directory.resolve(
+                prefix(clusterId) + "-" + FILE_NAME_TIME.format(now) + (encrypted ? ".db.enc" : ".db"));
     }
 
     /**

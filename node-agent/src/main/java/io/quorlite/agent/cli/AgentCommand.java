@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.refusal.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -29,7 +29,7 @@ abstract class AgentCommand implements Callable<Integer> {
         ExitCode exitCode = execute();
         out().flush();
         if (needsOutput()) {
-            boolean unused = isUnread(); // a closed pipe is fine; other output errors throw
+            boolean unused = isOutputClosed(); // a closed pipe is fine; other output errors throw
         }
         return exitCode.number();
     }
@@ -53,13 +53,13 @@ abstract class AgentCommand implements Callable<Integer> {
     /**
      * Returns whether standard output is a pipe whose reader has closed it. This is detected only after a write.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if output failed for another reason, such as a full disk
+     * @throws io.quorlite.agent.refusal.AgentException if output failed for another reason, such as a full disk
      */
-    final boolean isUnread() {
+    final boolean isOutputClosed() {
         if (!out().checkError() && !System.out.checkError()) {
             return false;
         }
-        LostOutput.requireReader();
+        OutputErrors.requireReader();
         return true;
     }
 
@@ -68,15 +68,15 @@ abstract class AgentCommand implements Callable<Integer> {
         if (global.dataDirectory != null) {
             return new DataFolder(global.dataDirectory);
         }
-        return makesNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
+        return createsNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
     }
 
     /** Returns whether the command creates a node, rather than addressing an existing one. */
-    boolean makesNode() {
+    boolean createsNode() {
         return false;
     }
 
     Duration timeout(Duration otherwise) {
-        return global.timeout == null ? otherwise : Durations.parse("--timeout", global.timeout, "s");
+        return global.timeout == null ? otherwise : DurationText.parse("--timeout", global.timeout, "s");
     }
 }

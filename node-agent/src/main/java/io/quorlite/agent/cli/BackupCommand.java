@@ -5,9 +5,9 @@ import io.quorlite.agent.admin.BackupRoute;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
@@ -15,7 +15,7 @@ import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.files.DurableFile;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -55,8 +55,10 @@ import picocli.CommandLine.Parameters;
             BackupScheduleCommand.class
         })
 final class BackupCommand extends GroupCommand {
-    private static final DateTimeFormatter IN_NAMES = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
-    private static final DateTimeFormatter FOR_PEOPLE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
+    private static final DateTimeFormatter FILE_NAME_FORMAT =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+    private static final DateTimeFormatter DISPLAY_FORMAT =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
 
     private static final int DATABASES_NAMED = 3;
 
@@ -104,18 +106,18 @@ final class BackupCommand extends GroupCommand {
         @Override
         ExitCode execute() throws Exception {
             if (!without.isEmpty() && format != BackupFormat.QUORLITE) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "--without cannot be used with --format etcd: an etcd snapshot never contains SQL databases");
             }
             if (passphraseFile != null && (format != BackupFormat.QUORLITE || "-".equals(file))) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "--passphrase-file cannot be used with --format etcd or --file -: only a backup file in"
                                 + " the quorlite format can be encrypted");
             }
             Passphrase passphrase = passphraseFile == null ? null : passphrase(passphraseFile);
-            AdminClient node = Connection.open(this);
+            AdminClient node = AdminClients.open(this);
             try {
                 if ("-".equals(file)) {
                     toStandardOutput(node);
@@ -130,14 +132,14 @@ final class BackupCommand extends GroupCommand {
 
         private Path target() {
             String name = format.prefix()
-                    + LocalDateTime.now(ZoneId.systemDefault()).format(IN_NAMES)
+                    + LocalDateTime.now(ZoneId.systemDefault()).format(FILE_NAME_FORMAT)
                     + (passphraseFile == null ? ".db" : ".db.enc");
             return NewFile.at(Path.of(file == null ? "" : file), name);
         }
 
         private void toFile(AdminClient node, Path target, @Nullable Passphrase passphrase) throws IOException {
             ProgressLines progress = new ProgressLines(this);
-            Path unfinished = BackupFile.unfinished(
+            Path unfinished = BackupFile.temporaryPath(
                     passphrase == null ? target : target.resolveSibling(target.getFileName() + ".plain"));
             BackupFile.createPrivate(unfinished);
             unfinished.toFile().deleteOnExit(); // in case the command is interrupted
@@ -146,17 +148,18 @@ final class BackupCommand extends GroupCommand {
                     download(node, out, progress);
                     out.getFD().sync();
                 }
-                progress.underWay("verify", "verifying " + Sizes.words(Files.size(unfinished)), 0, 0);
+                progress.inProgress("verify", "verifying " + Sizes.format(Files.size(unfinished)), 0, 0);
                 VerifiedFile verified = VerifiedFile.of(unfinished);
                 if (passphrase == null) {
                     DurableFile.rename(unfinished, target);
                 } else {
-                    progress.underWay("encrypt", "encrypting " + Sizes.words(verified.bytes()), 0, 0);
-                    EncryptedBackup.encrypt(unfinished, target, passphrase, Pace.full());
+                    progress.inProgress("encrypt", "encrypting " + Sizes.format(verified.bytes()), 0, 0);
+                    EncryptedBackup.encrypt(unfinished, target, passphrase, Throttle.none());
                 }
                 progress.done("backup made", verified.content());
                 progress.done(
-                        passphrase == null ? "verified" : "encrypted", Sizes.words(verified.bytes()) + " in " + target);
+                        passphrase == null ? "verified" : "encrypted",
+                        Sizes.format(verified.bytes()) + " in " + target);
                 noteOmitted(node, progress);
                 progress.result("Backup", verified.fields(target));
                 if (global.output == OutputForm.QUIET) {
@@ -169,13 +172,13 @@ final class BackupCommand extends GroupCommand {
 
         private void toStandardOutput(AdminClient node) {
             if (Terminal.isInteractive()) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "Cannot write a binary backup to a terminal. Redirect standard output with | or >.");
             }
             ProgressLines progress = new ProgressLines(global.output, err());
             long bytes = download(node, new FileOutputStream(FileDescriptor.out), progress);
-            progress.done("backup sent", Sizes.words(bytes));
+            progress.done("backup sent", Sizes.format(bytes));
             noteOmitted(node, progress);
         }
 
@@ -196,7 +199,7 @@ final class BackupCommand extends GroupCommand {
         }
 
         private long download(AdminClient node, OutputStream out, ProgressLines progress) {
-            progress.underWay("copy", "the node is creating the backup", 0, 0);
+            progress.inProgress("copy", "the node is creating the backup", 0, 0);
             long[] received = {0};
             node.download(
                     "POST",
@@ -216,13 +219,13 @@ final class BackupCommand extends GroupCommand {
             while (received < length) {
                 int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
                 if (read < 0) {
-                    throw new EOFException("the backup download ended prematurely after " + Sizes.words(received));
+                    throw new EOFException("the backup download ended prematurely after " + Sizes.format(received));
                 }
                 write(out, buffer, read);
                 received += read;
-                progress.underWay(
+                progress.inProgress(
                         "receive",
-                        "receiving " + Sizes.words(received) + " / " + Sizes.words(length),
+                        "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
                         received,
                         length);
             }
@@ -259,7 +262,7 @@ final class BackupCommand extends GroupCommand {
                 Output.machine(out(), global.output, "Backup", verified.fields(file));
             } else {
                 ProgressLines lines = new ProgressLines(this);
-                lines.done("verified", Sizes.words(verified.bytes()) + ", sha256 " + verified.sha256());
+                lines.done("verified", Sizes.format(verified.bytes()) + ", sha256 " + verified.sha256());
                 lines.done("contains", verified.content());
             }
             return ExitCode.OK;
@@ -289,10 +292,10 @@ final class BackupCommand extends GroupCommand {
                 files.addAll(candidates(searched));
             }
             for (Path file : files) {
-                String size = Sizes.words(Files.size(file));
+                String size = Sizes.format(Files.size(file));
                 try {
                     Backup backup = BackupFile.read(file);
-                    boolean encrypted = EncryptedBackup.isOne(file);
+                    boolean encrypted = EncryptedBackup.isEncryptedBackup(file);
                     Map<String, Object> fields = fields(file, backup);
                     fields.put("encrypted", encrypted);
                     backups.add(fields);
@@ -345,12 +348,12 @@ final class BackupCommand extends GroupCommand {
     /** Returns the files in a directory that look like backups, sorted by name. */
     static List<Path> candidates(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new Refusal(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + directory + " does not exist.", "");
+            throw new AgentException(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + directory + " does not exist.", "");
         }
         List<Path> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
-                if (Files.isRegularFile(file) && BackupFile.isLikely(file)) {
+                if (Files.isRegularFile(file) && BackupFile.looksLikeBackup(file)) {
                     found.add(file);
                 }
             }
@@ -360,7 +363,7 @@ final class BackupCommand extends GroupCommand {
 
     static void requireFile(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
     }
@@ -374,14 +377,14 @@ final class BackupCommand extends GroupCommand {
         try {
             return Passphrase.in(file);
         } catch (NoSuchFileException e) {
-            throw new Refusal(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
+            throw new AgentException(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
         } catch (IOException e) {
-            throw new Refusal(ExitCode.USAGE, "--passphrase-file: " + Diagnosis.describe(e));
+            throw new AgentException(ExitCode.USAGE, "--passphrase-file: " + ErrorTranslator.describe(e));
         }
     }
 
-    static Refusal damaged(Path file, DamagedBackupException damage) {
-        return new Refusal(
+    static AgentException corrupt(Path file, DamagedBackupException damage) {
+        return new AgentException(
                 ExitCode.CORRUPTION, "DAMAGED_BACKUP", file + " cannot be used: " + damage.getMessage() + ".", "");
     }
 
@@ -409,7 +412,7 @@ final class BackupCommand extends GroupCommand {
     }
 
     private static String created(Backup backup) {
-        return backup.created().atOffset(ZoneOffset.UTC).format(FOR_PEOPLE);
+        return backup.created().atOffset(ZoneOffset.UTC).format(DISPLAY_FORMAT);
     }
 
     private static String hex(long id) {

@@ -5,14 +5,14 @@ import io.quorlite.agent.backup.Retention;
 import io.quorlite.agent.backup.Retention.Stored;
 import io.quorlite.agent.backup.ScheduledFiles;
 import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
 import io.quorlite.backup.WrongPassphraseException;
-import io.quorlite.sqlite.Pace;
+import io.quorlite.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ final class BackupPruneCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         if (keep < 1) {
-            throw new Refusal(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
+            throw new AgentException(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
         }
         List<Stored> surplus = new ArrayList<>();
         int stored = 0;
@@ -94,7 +94,7 @@ final class BackupPruneCommand extends AgentCommand {
             files.forEach(file -> out().println(file));
             if (global.output != OutputForm.QUIET) {
                 out().println((dryRun ? "would delete " : "deleted ") + files.size() + " of " + stored
-                        + (stored == 1 ? " backup, " : " backups, ") + Sizes.words(bytes));
+                        + (stored == 1 ? " backup, " : " backups, ") + Sizes.format(bytes));
             }
         }
         return ExitCode.OK;
@@ -105,7 +105,7 @@ final class BackupPruneCommand extends AgentCommand {
         for (Path file : candidates()) {
             try {
                 Stored one = new Stored(file, BackupFile.read(file));
-                if (all || ScheduledFiles.isOne(one)) {
+                if (all || ScheduledFiles.isScheduledBackup(one)) {
                     stored.add(one);
                 }
             } catch (DamagedBackupException e) {
@@ -139,10 +139,10 @@ final class BackupPruneCommand extends AgentCommand {
 
     private boolean isIntact(Path file) throws IOException {
         try {
-            if (!EncryptedBackup.isOne(file)) {
+            if (!EncryptedBackup.isEncryptedBackup(file)) {
                 var unused = BackupFile.verify(file);
             } else if (!trustEncrypted) {
-                EncryptedBackup.check(file, passphrase(file), Pace.full());
+                EncryptedBackup.check(file, passphrase(file), Throttle.none());
             }
             return true;
         } catch (DamagedBackupException e) {
@@ -159,7 +159,7 @@ final class BackupPruneCommand extends AgentCommand {
                     ? passphraseFile
                     : BackupSettings.of(folder()).passphraseFile();
             if (file == null) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "ENCRYPTED",
                         backup + " is encrypted and cannot be verified, so nothing was deleted.",

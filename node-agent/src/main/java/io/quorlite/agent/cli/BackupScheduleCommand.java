@@ -6,11 +6,11 @@ import io.quorlite.agent.admin.BackupScheduleRoute.Change;
 import io.quorlite.agent.admin.BackupScheduleRoute.Schedule;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +48,14 @@ final class BackupScheduleCommand extends AgentCommand {
     @Override
     ExitCode execute() {
         Change change = change();
-        AdminClient node = Connection.open(this);
+        AdminClient node = AdminClients.open(this);
         Schedule schedule = change == null
                 ? node.get(BackupScheduleRoute.PATH, Schedule.class, timeout(LIMIT))
                 : Json.read(node.call("POST", BackupScheduleRoute.PATH, change, timeout(LIMIT)), Schedule.class);
         if (global.output.isMachine()) {
             Output.machine(out(), global.output, "BackupSchedule", schedule);
         } else if (global.output == OutputForm.QUIET) {
-            out().println(schedule.on() ? Durations.words(Duration.ofSeconds(schedule.every())) : "off");
+            out().println(schedule.on() ? DurationText.format(Duration.ofSeconds(schedule.every())) : "off");
         } else {
             show(schedule);
         }
@@ -68,14 +68,15 @@ final class BackupScheduleCommand extends AgentCommand {
             return null;
         }
         if (every != null && every.matches("[\\d.\\s]*")) {
-            throw new Refusal(ExitCode.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
+            throw new AgentException(
+                    ExitCode.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
         }
-        Duration interval = every == null ? null : Durations.parse("--every", every, "h");
+        Duration interval = every == null ? null : DurationText.parse("--every", every, "h");
         if (interval != null && !BackupSettings.isInterval(interval)) {
-            throw new Refusal(ExitCode.USAGE, "--every: must be between 5s and 366d, not " + every);
+            throw new AgentException(ExitCode.USAGE, "--every: must be between 5s and 366d, not " + every);
         }
         if (interval != null && state == Switch.OFF) {
-            throw new Refusal(ExitCode.USAGE, "--every cannot be combined with 'off'; omit one of them");
+            throw new AgentException(ExitCode.USAGE, "--every cannot be combined with 'off'; omit one of them");
         }
         Boolean on = state == null ? (interval == null ? null : true) : (Boolean) (state == Switch.ON);
         return new Change(on, interval == null ? null : interval.toSeconds(), keep);
@@ -107,25 +108,25 @@ final class BackupScheduleCommand extends AgentCommand {
     }
 
     private void line(String label, String text) {
-        out().println(String.format("%-8s", label) + NodeNamed.in(text, global, false));
+        out().println(String.format("%-8s", label) + SuggestedCommands.withNodeOptions(text, global, false));
     }
 
     private static String interval(Schedule schedule) {
-        return Durations.words(Duration.ofSeconds(schedule.every())) + ", keeping "
+        return DurationText.format(Duration.ofSeconds(schedule.every())) + ", keeping "
                 + (schedule.keep() == 1 ? "the newest backup" : "the newest " + schedule.keep() + " backups");
     }
 
     private static String last(BackupStatus status) {
         return status.age() == null || status.sizeBytes() == null
                 ? "no backup yet"
-                : status.age() + " ago, revision " + status.revision() + ", " + Sizes.words(status.sizeBytes());
+                : status.age() + " ago, revision " + status.revision() + ", " + Sizes.format(status.sizeBytes());
     }
 
     private static String next(BackupStatus status) {
         Duration left =
                 status.next() == null ? Duration.ZERO : Duration.between(Instant.now(), Instant.parse(status.next()));
         return left.toSeconds() > 0 && status.failure() == null
-                ? "in " + Durations.words(left)
+                ? "in " + DurationText.format(left)
                 : "within a few minutes";
     }
 }

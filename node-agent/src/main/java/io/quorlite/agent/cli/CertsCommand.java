@@ -1,9 +1,9 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.admin.Certificates.CertificateStatus;
-import io.quorlite.agent.admin.Certificates.CertificatesStatus;
-import io.quorlite.agent.admin.Certificates.RotationStatus;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.admin.CertificateOperations.CertificateStatus;
+import io.quorlite.agent.admin.CertificateOperations.CertificatesStatus;
+import io.quorlite.agent.admin.CertificateOperations.RotationStatus;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.refusal.ExitCode;
@@ -38,7 +38,7 @@ final class CertsCommand extends GroupCommand {
         @Override
         ExitCode execute() {
             CertificatesStatus status =
-                    Connection.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
+                    AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Certificates", status);
                 return ExitCode.OK;
@@ -60,13 +60,13 @@ final class CertsCommand extends GroupCommand {
             out().print(table);
             RotationStatus rotation = status.rotation();
             if (rotation != null) {
-                out().println(NodeNamed.in(rotationText(rotation), global, false));
+                out().println(SuggestedCommands.withNodeOptions(rotationText(rotation), global, false));
             }
             return ExitCode.OK;
         }
 
         private static String left(String end, Instant now) {
-            return Durations.words(Duration.between(now, Instant.parse(end)));
+            return DurationText.format(Duration.between(now, Instant.parse(end)));
         }
     }
 
@@ -74,7 +74,7 @@ final class CertsCommand extends GroupCommand {
     static final class Renew extends AgentCommand {
         @Override
         ExitCode execute() {
-            String reply = Connection.open(this).call("POST", "/v1/certs/renew", null, timeout(LIMIT));
+            String reply = AdminClients.open(this).call("POST", "/v1/certs/renew", null, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRenewal", reply);
             } else if (global.output != OutputForm.QUIET) {
@@ -119,9 +119,9 @@ final class CertsCommand extends GroupCommand {
 
         @Override
         ExitCode execute() {
-            long seconds = Durations.parse("--keep-old", keepOld, "s").toSeconds();
+            long seconds = DurationText.parse("--keep-old", keepOld, "s").toSeconds();
             CertificatesStatus status = Json.read(
-                    Connection.open(this)
+                    AdminClients.open(this)
                             .call(
                                     undo ? "DELETE" : "POST",
                                     "/v1/certs/rotation",
@@ -131,8 +131,9 @@ final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Certificates", status);
             } else if (status.rotation() != null) {
-                out().println(NodeNamed.in(rotationText(status.rotation()), global, false));
-                out().println(NodeNamed.in("Check the progress: node-agent certs status", global, false));
+                out().println(SuggestedCommands.withNodeOptions(rotationText(status.rotation()), global, false));
+                out().println(SuggestedCommands.withNodeOptions(
+                        "Check the progress: node-agent certs status", global, false));
             }
             return ExitCode.OK;
         }
@@ -162,7 +163,7 @@ final class CertsCommand extends GroupCommand {
         @Override
         ExitCode execute() {
             Confirmation.ask(this, "Revoke all certificates of " + name + "?");
-            String reply = Connection.open(this)
+            String reply = AdminClients.open(this)
                     .call(
                             "POST",
                             "/v1/certs/revoke/" + URLEncoder.encode(name, StandardCharsets.UTF_8)

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.pki.Pem;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -64,7 +64,8 @@ final class ClientCertificate {
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new Refusal(ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
+            throw new AgentException(
+                    ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
         }
     }
 
@@ -76,7 +77,7 @@ final class ClientCertificate {
 
     private static String read(String option, Path file) throws IOException {
         if (!file.toFile().exists()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.IDENTITY,
                     "an https endpoint requires TLS certificates, but " + file
                             + " does not exist; specify the file with " + option);

@@ -4,10 +4,10 @@ import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.DatabaseRoutes;
 import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sql.Database;
-import io.quorlite.agent.sql.SqlRefusal;
+import io.quorlite.agent.sql.SqlErrors;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.DatabaseUrl;
 import io.quorlite.jdbc.session.SessionException;
@@ -50,23 +50,23 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
         try {
             return new ClusterDatabase(source(command, name, create).getConnection());
         } catch (SQLException e) {
-            Refusal refusal = SqlRefusal.of(e);
+            AgentException refusal = SqlErrors.of(e);
             if (create || !"3D000".equals(e.getSQLState())) { // with create, 3D000 means that the name is invalid
                 throw refusal;
             }
             List<String> names = names(command);
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NO_DATABASE",
                     "Database " + name + " does not exist.",
                     (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
-                            + "To create it: node-agent sql --create " + SqlCommand.opening(command, name)
+                            + "To create it: node-agent sql --create " + SqlCommand.openArguments(command, name)
                             + command.global.forThisNode());
         }
     }
 
     static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
-        AdminClient node = Connection.open(command);
+        AdminClient node = AdminClients.open(command);
         long connectSeconds =
                 Math.max(1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL).toSeconds()));
         Map<String, String> options =
@@ -81,7 +81,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
             }
             return new QuorliteDataSource(overTcp(command, node, name, options));
         } catch (SessionException e) {
-            throw new Refusal(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
+            throw new AgentException(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
         }
     }
 
@@ -106,7 +106,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
     }
 
     static List<String> names(AgentCommand command) {
-        return Connection.open(command)
+        return AdminClients.open(command)
                 .get(DatabaseRoutes.PATH, DatabaseRoutes.Names.class, command.timeout(CALL))
                 .databases();
     }

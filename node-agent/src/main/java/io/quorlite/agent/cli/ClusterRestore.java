@@ -3,11 +3,11 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.RestoreRoute;
 import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.http.HttpReply;
+import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.backup.RestoreOptions;
@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ClusterRestore {
     private static final Duration LIMIT = Duration.ofHours(2);
     private static final Duration CALL = Duration.ofSeconds(30);
-    private static final long LOOK_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final AgentCommand command;
@@ -51,7 +51,7 @@ final class ClusterRestore {
      */
     ClusterRestore(AgentCommand command, Path named, Path file) {
         this.command = command;
-        this.node = Connection.open(command);
+        this.node = AdminClients.open(command);
         this.named = named;
         this.file = file;
         this.progress = new ProgressLines(command);
@@ -69,7 +69,7 @@ final class ClusterRestore {
                 : RestoreChanges.ofRunning(current, StoreContents.of(file));
         if (dryRun) {
             progress.done("backup is whole", "backup verified", backup.content());
-            foretell(plan, backup, changes);
+            printDryRun(plan, backup, changes);
             return ExitCode.OK;
         }
         changes.forEach(progress::say);
@@ -84,23 +84,23 @@ final class ClusterRestore {
 
     private static void require(RestorePlan plan, RestoreOptions options) {
         if (plan.current() == null && options.bumpRevision() > 0) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "--bump-revision: the node runs release 0.2, which would ignore it; upgrade the node first");
         }
         if (!plan.obstacles().isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");
         }
         if (!plan.sameCluster() && !options.otherCluster()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "OTHER_CLUSTER",
                     "Refused: the backup belongs to a different cluster, or to this cluster before it was recreated.",
                     "To restore it anyway, add --other-cluster.");
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "NODE_SILENT",
                     "Refused: no response from " + String.join(", ", plan.silent())
@@ -110,12 +110,12 @@ final class ClusterRestore {
         }
     }
 
-    private void foretell(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
-        boolean countable = !EtcdSnapshot.isOne(file);
+    private void printDryRun(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
+        boolean countable = !EtcdSnapshot.isEtcdSnapshot(file);
         long keys = countable ? BackupFile.keys(file) : 0;
         progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
                 + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
-                + Sizes.words(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()
+                + Sizes.format(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()
                 + " would be lost. Revisions would continue at about " + plan.revision()
                 + ", and older revisions would count as compacted.");
         changes.forEach(progress::say);
@@ -163,14 +163,14 @@ final class ClusterRestore {
         AtomicLong sent = new AtomicLong();
         String path = RestoreRoute.PATH + RestoreRoute.query(options);
         CompletableFuture<String> answer = CompletableFuture.supplyAsync(
-                () -> node.upload("POST", path, new Sent(file, sent), command.timeout(LIMIT)));
+                () -> node.upload("POST", path, new FileUpload(file, sent), command.timeout(LIMIT)));
         while (true) {
             try {
-                return answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 show(sent.get());
             } catch (ExecutionException e) {
-                throw Diagnosis.refusal(e);
+                throw ErrorTranslator.toAgentException(e);
             }
         }
     }
@@ -178,27 +178,27 @@ final class ClusterRestore {
     private void show(long sentBytes) {
         long bytes = file.toFile().length();
         if (sentBytes < bytes) {
-            underWay("send", "sending", sentBytes, bytes);
+            showProgress("send", "sending", sentBytes, bytes);
             return;
         }
         try {
             RestoreProgress all = node.get(RestoreRoute.PATH, RestoreProgress.class, CALL);
             if (all.bytes() == 0 || all.sentBytes() == all.bytes()) {
-                progress.underWay("load", "the nodes are verifying or loading the backup", 0, 0);
+                progress.inProgress("load", "the nodes are verifying or loading the backup", 0, 0);
             } else {
-                underWay("distribute", "distributing the backup to the nodes", all.sentBytes(), all.bytes());
+                showProgress("distribute", "distributing the backup to the nodes", all.sentBytes(), all.bytes());
             }
-        } catch (Refusal e) {
-            progress.underWay(
+        } catch (AgentException e) {
+            progress.inProgress(
                     "load", "the nodes are loading the backup", 0, 0); // the node may not respond while it loads
         }
     }
 
-    private void underWay(String phase, String words, long done, long total) {
-        progress.underWay(phase, words + " " + Sizes.words(done) + " / " + Sizes.words(total), done, total);
+    private void showProgress(String phase, String words, long done, long total) {
+        progress.inProgress(phase, words + " " + Sizes.format(done) + " / " + Sizes.format(total), done, total);
     }
 
-    private record Sent(Path file, AtomicLong sent) implements HttpReply.Sender {
+    private record FileUpload(Path file, AtomicLong sent) implements AdminResponse.Sender {
         @Override
         public long length() {
             return file.toFile().length();

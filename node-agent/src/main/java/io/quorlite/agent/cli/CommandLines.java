@@ -68,6 +68,6 @@ public final class CommandLines {
     private static int explain(Exception failure, CommandLine commandLine, CommandLine.ParseResult parsed) {
         Object command = commandLine.getCommandSpec().userObject();
         GlobalOptions options = command instanceof AgentCommand agent ? agent.global : new GlobalOptions();
-        return Explanation.of(failure, options, command instanceof JoinCommand, commandLine.getErr());
+        return ErrorReporter.report(failure, options, command instanceof JoinCommand, commandLine.getErr());
     }
 }

@@ -5,8 +5,8 @@ import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -81,7 +81,7 @@ final class ConfigCommand extends GroupCommand {
         ExitCode execute() {
             DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
             if (options.config != null && !java.nio.file.Files.exists(options.config)) {
-                throw new Refusal(ExitCode.USAGE, "configuration file " + options.config + " does not exist");
+                throw new AgentException(ExitCode.USAGE, "configuration file " + options.config + " does not exist");
             }
             NodeSettings.of(load(this, options), folder.root(), "", "");
             if (global.output.isMachine()) {

@@ -8,10 +8,10 @@ import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,10 +36,10 @@ import picocli.CommandLine.Parameters;
         })
 final class ConfigSetCommand extends AgentCommand {
     /** The settings that {@code init} or {@code join} fixes permanently. */
-    private static final Set<Key> SETTLED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
+    private static final Set<Key> FIXED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
 
     /** The cluster-wide settings, which the first node stores in the system records. */
-    private static final Set<Key> RECORDED = Set.of(Key.VOTERS, Key.STANDBYS);
+    private static final Set<Key> CLUSTER_WIDE = Set.of(Key.VOTERS, Key.STANDBYS);
 
     private static final Duration CALL = Duration.ofSeconds(30);
 
@@ -66,7 +66,7 @@ final class ConfigSetCommand extends AgentCommand {
         NodeSettings.of(next, folder.root(), "", "");
         ConfigFiles.set(file, wanted);
         Map<Key, String> states =
-                new Background(folder).process().isPresent() ? running(folder, wanted) : stopped(wanted);
+                new BackgroundProcess(folder).process().isPresent() ? running(folder, wanted) : stopped(wanted);
         show(wanted, states, ConfigFiles.dropInOfSet(file));
         return ExitCode.OK;
     }
@@ -76,14 +76,15 @@ final class ConfigSetCommand extends AgentCommand {
         for (String assignment : assignments) {
             int equals = assignment.indexOf('=');
             if (equals <= 0) {
-                throw new Refusal(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
+                throw new AgentException(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
             }
             Key key = ConfigFiles.key(assignment.substring(0, equals).strip());
-            if (SETTLED.contains(key)) {
-                throw new Refusal(ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
+            if (FIXED.contains(key)) {
+                throw new AgentException(
+                        ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
             }
-            if (RECORDED.contains(key)) {
-                throw new Refusal(
+            if (CLUSTER_WIDE.contains(key)) {
+                throw new AgentException(
                         ExitCode.USAGE,
                         key.path()
                                 + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
@@ -100,7 +101,7 @@ final class ConfigSetCommand extends AgentCommand {
     }
 
     private Map<Key, String> running(DataFolder folder, Map<Key, String> wanted) {
-        AdminClient node = Connection.local(this);
+        AdminClient node = AdminClients.local(this);
         Reply reply = Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), Reply.class);
         Map<Key, String> states = new EnumMap<>(Key.class);
         for (Key key : wanted.keySet()) {

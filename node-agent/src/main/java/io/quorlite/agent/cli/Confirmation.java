@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.Console;
 import java.util.Locale;
 
@@ -30,7 +30,7 @@ final class Confirmation {
         }
         Console console = System.console();
         if (console == null) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NOT_CONFIRMED",
                     question + " Cannot ask for confirmation without a terminal; add --yes to confirm.",
@@ -38,7 +38,7 @@ final class Confirmation {
         }
         String answer = console.readLine("%s [y/N] ", question);
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-            throw new Refusal(ExitCode.INTERRUPTED, "NOT_CONFIRMED", "Cancelled. Nothing was changed.", "");
+            throw new AgentException(ExitCode.INTERRUPTED, "NOT_CONFIRMED", "Cancelled. Nothing was changed.", "");
         }
     }
 }

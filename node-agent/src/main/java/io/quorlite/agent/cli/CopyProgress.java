@@ -21,8 +21,8 @@ final class CopyProgress implements KeyTables.Progress {
         long now = System.nanoTime();
         began = began == 0 ? now : began;
         if (now - began >= SILENT_NANOS) {
-            lines.underWay(
-                    "copy", String.format(Locale.ROOT, "copying keys: %,d, %s", keys, Sizes.words(bytes)), keys, 0);
+            lines.inProgress(
+                    "copy", String.format(Locale.ROOT, "copying keys: %,d, %s", keys, Sizes.format(bytes)), keys, 0);
         }
     }
 

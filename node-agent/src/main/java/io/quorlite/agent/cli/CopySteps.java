@@ -1,14 +1,14 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.Sizes;
-import io.quorlite.agent.copy.Comparison;
 import io.quorlite.agent.copy.Contents;
 import io.quorlite.agent.copy.Copier;
 import io.quorlite.agent.copy.CopyReceipt;
+import io.quorlite.agent.copy.CopyTarget;
+import io.quorlite.agent.copy.KeyComparison;
 import io.quorlite.agent.copy.Source;
-import io.quorlite.agent.copy.Target;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -17,20 +17,20 @@ import java.util.Map;
 
 /** The steps and output that {@code import} and {@code export} share. An instance serves one run. */
 final class CopySteps {
-    private static final String AGAIN = "Run the same command again to resume; it copies only the differences.";
+    private static final String RETRY_HINT = "Run the same command again to resume; it copies only the differences.";
 
     /** The minimum interval between progress updates. */
-    private static final long WORD_NANOS = 500_000_000;
+    private static final long UPDATE_NANOS = 500_000_000;
 
     private final AgentCommand command;
     private final ProgressLines lines;
     private final Source source;
-    private final Target target;
+    private final CopyTarget target;
     private final String otherTarget;
     private final Copier copier;
     private final Path receiptFile;
     private final long startNanos = System.nanoTime();
-    private long wordNanos = startNanos;
+    private long lastUpdateNanos = startNanos;
     private long targetRevision;
 
     /**
@@ -39,7 +39,7 @@ final class CopySteps {
      * @param route identifies source, target and prefix, so that only the same copy can follow a finished one
      * @param otherTarget the advice if the target already has keys
      */
-    CopySteps(AgentCommand command, Source source, Target target, String route, String otherTarget) {
+    CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String otherTarget) {
         this.command = command;
         this.lines = new ProgressLines(command);
         this.source = source;
@@ -50,8 +50,8 @@ final class CopySteps {
     }
 
     /** Inspects source and target, and throws if the copy cannot succeed. */
-    Contents look() throws IOException {
-        if (!target.isBegun()) {
+    Contents inspect() throws IOException {
+        if (!target.hasUnfinishedCopy()) {
             CopyReceipt finished = CopyReceipt.read(receiptFile);
             if (finished != null && target.follow(finished)) {
                 lines.say("The target is unchanged since this copy last finished, so only the differences are copied.");
@@ -59,11 +59,12 @@ final class CopySteps {
                 target.requireEmpty(otherTarget);
             }
         }
-        lines.underWay("look", "reading " + source.name(), 0, 0);
-        Contents contents = copier.look(keys -> underWay("look", "reading the source, " + count(keys, "key"), keys, 0));
+        lines.inProgress("look", "reading " + source.name(), 0, 0);
+        Contents contents =
+                copier.scan(keys -> showProgress("look", "reading the source, " + count(keys, "key"), keys, 0));
         lines.done("source", source.name() + ", revision " + contents.revision());
         if (!contents.tooLarge().isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "TOO_LARGE",
                     "Refused: " + target.name() + " limits a key with its value to 1.5 MiB. Found "
@@ -72,39 +73,42 @@ final class CopySteps {
                     "Shrink or delete these keys in the source, or exclude them with --prefix.");
         }
         if (contents.keys() == 0) {
-            throw new Refusal(ExitCode.USAGE, "NOTHING_THERE", "No matching keys found in " + source.name() + ".", "");
+            throw new AgentException(
+                    ExitCode.USAGE, "NOTHING_THERE", "No matching keys found in " + source.name() + ".", "");
         }
         lines.done(
                 "to copy",
-                count(contents.keys(), "key") + ", " + Sizes.words(contents.bytes())
+                count(contents.keys(), "key") + ", " + Sizes.format(contents.bytes())
                         + (contents.leased() == 0 ? "" : ", " + number(contents.leased()) + " with a lease"));
         return contents;
     }
 
-    void foretell(String kind) {
-        lines.say("Nothing was changed." + (target.isBegun() ? " An interrupted copy would be resumed." : ""));
+    void printDryRun(String kind) {
+        lines.say(
+                "Nothing was changed." + (target.hasUnfinishedCopy() ? " An interrupted copy would be resumed." : ""));
         lines.result(kind, Map.of("type", "result", "dryRun", true, "source", source.name(), "target", target.name()));
     }
 
     /** Copies all keys, then compares source and target. */
-    Comparison carryOut(Contents contents) {
+    KeyComparison copyAndCompare(Contents contents) {
         Thread interrupted = new Thread(() -> {
-            command.err().println("\nInterrupted. " + AGAIN);
+            command.err().println("\nInterrupted. " + RETRY_HINT);
             command.err().flush();
         });
         Runtime.getRuntime().addShutdownHook(interrupted);
         try {
             return copied(contents);
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             throw e.hint().isEmpty() && e.exitCode() != ExitCode.CONFLICT
-                    ? new Refusal(e.exitCode(), e.code(), "The copy is incomplete: " + e.getMessage(), AGAIN)
+                    ? new AgentException(
+                            e.exitCode(), e.code(), "The copy is incomplete: " + e.getMessage(), RETRY_HINT)
                     : e;
         } finally {
-            forget(interrupted);
+            removeHook(interrupted);
         }
     }
 
-    private static void forget(Thread hook) {
+    private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
@@ -112,29 +116,29 @@ final class CopySteps {
         }
     }
 
-    private Comparison copied(Contents contents) {
-        if (target.isBegun()) {
+    private KeyComparison copied(Contents contents) {
+        if (target.hasUnfinishedCopy()) {
             lines.say("Resuming an interrupted copy.");
         }
-        long written = copier.copy(keys -> underWay("copy", "copying", keys, contents));
+        long written = copier.copy(keys -> showProgress("copy", "copying", keys, contents));
         lines.done("copied", count(written, "key") + " to " + target.name());
-        Comparison comparison = copier.compare(keys -> underWay("compare", "comparing", keys, contents));
+        KeyComparison comparison = copier.compare(keys -> showProgress("compare", "comparing", keys, contents));
         if (!comparison.wrong().isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION,
                     "DIFFERENT",
                     "Found " + count(comparison.wrong().count(), "mismatched key") + " between " + target.name()
                             + " and " + source.name() + ": " + comparison.wrong()
                             + ". Is another client already writing to the target?",
-                    AGAIN);
+                    RETRY_HINT);
         }
         if (!comparison.changed().isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION,
                     "SOURCE_CHANGED",
                     count(comparison.changed().count(), "key") + " changed in " + source.name()
                             + " after being copied: " + comparison.changed() + ".",
-                    "Stop the clients that write to the source, such as the API servers. " + AGAIN);
+                    "Stop the clients that write to the source, such as the API servers. " + RETRY_HINT);
         }
         keepReceipt();
         finish();
@@ -171,11 +175,11 @@ final class CopySteps {
     private void finish() {
         try {
             targetRevision = copier.finish();
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             if (e.exitCode() == ExitCode.CONFLICT) {
                 throw e;
             }
-            throw new Refusal(
+            throw new AgentException(
                     e.exitCode(),
                     e.code(),
                     "All keys were copied and verified, but the marker key of the unfinished copy may not"
@@ -184,15 +188,15 @@ final class CopySteps {
         }
     }
 
-    private void underWay(String phase, String verb, long keys, Contents contents) {
-        underWay(phase, verb + " " + number(keys) + " / " + count(contents.keys(), "key"), keys, contents.keys());
+    private void showProgress(String phase, String verb, long keys, Contents contents) {
+        showProgress(phase, verb + " " + number(keys) + " / " + count(contents.keys(), "key"), keys, contents.keys());
     }
 
-    private void underWay(String phase, String text, long keys, long total) {
+    private void showProgress(String phase, String text, long keys, long total) {
         long now = System.nanoTime();
-        if (now - wordNanos > WORD_NANOS) {
-            wordNanos = now;
-            lines.underWay(phase, text, keys, total);
+        if (now - lastUpdateNanos > UPDATE_NANOS) {
+            lastUpdateNanos = now;
+            lines.inProgress(phase, text, keys, total);
         }
     }
 
@@ -205,7 +209,7 @@ final class CopySteps {
      *
      * @return the source's revision minus the target's
      */
-    long warnOfRevisions(Comparison comparison, String remedy) {
+    long warnOfRevisions(KeyComparison comparison, String remedy) {
         long behind = comparison.revision() - targetRevision;
         if (behind > 0) {
             lines.say("The source is at revision " + comparison.revision() + ", but the target is only at revision "
@@ -214,7 +218,7 @@ final class CopySteps {
         return behind;
     }
 
-    void report(String kind, Contents contents, Comparison comparison) {
+    void report(String kind, Contents contents, KeyComparison comparison) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         lines.say(String.format(Locale.ROOT, "Copied %s in %.1f s.", count(comparison.keys(), "key"), seconds));
         Map<String, Object> result = new LinkedHashMap<>();

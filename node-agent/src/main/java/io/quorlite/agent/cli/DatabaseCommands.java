@@ -6,9 +6,9 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.databases.SqliteFile;
 import io.quorlite.agent.databases.Transfer;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
-import io.quorlite.agent.tables.ScratchRoom;
+import io.quorlite.agent.tables.ScratchSpace;
 import io.quorlite.files.DurableFile;
 import java.io.EOFException;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class DatabaseCommands {
 
         /** Prints how to open a database that is named like a subcommand, which may have been the user's intent. */
         private void sayHowToOpen(String name) {
-            err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.opening(this, name)
+            err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
                     + global.forThisNode());
             err().flush();
         }
@@ -64,9 +64,9 @@ final class DatabaseCommands {
 
         @Override
         ExitCode execute() {
-            AdminClient node = Connection.open(this);
+            AdminClient node = AdminClients.open(this);
             if (!ClusterDatabase.names(this).contains(name)) {
-                throw new Refusal(ExitCode.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
+                throw new AgentException(ExitCode.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
             }
             Confirmation.ask(this, "Delete database " + name + " and all its data?");
             String left = node.call("DELETE", DatabaseRoutes.pathOf(name), null, timeout(CALL));
@@ -101,21 +101,21 @@ final class DatabaseCommands {
         ExitCode execute() throws IOException {
             ProgressLines lines = new ProgressLines(this);
             boolean begun = false;
-            try (SqliteFile source = SqliteFile.open(file, ScratchRoom.ofSqlite(System.getenv())::has);
+            try (SqliteFile source = SqliteFile.open(file, ScratchSpace.ofSqlite(System.getenv())::has);
                     Transfer transfer =
-                            new Transfer(source, ClusterDatabase.source(this, name, true), new Told(lines))) {
+                            new Transfer(source, ClusterDatabase.source(this, name, true), new ImportProgress(lines))) {
                 Map<String, Long> tables = transfer.contents();
-                lines.done("source", file + ", " + words(tables) + ", " + Sizes.words(Files.size(file)));
+                lines.done("source", file + ", " + words(tables) + ", " + Sizes.format(Files.size(file)));
                 transfer.requireEmpty();
                 begun = true;
                 transfer.copy();
                 lines.done("copied", words(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", words(tables) + ": identical");
-                lines.say("To use it:  node-agent sql " + SqlCommand.opening(this, name) + global.forThisNode());
+                lines.say("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.forThisNode());
                 lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
                 return ExitCode.OK;
-            } catch (Refusal e) {
+            } catch (AgentException e) {
                 throw begun ? unfinished(e) : e;
             } finally {
                 lines.endLine();
@@ -126,8 +126,8 @@ final class DatabaseCommands {
          * Adds a hint on how to drop the partly imported database. It is not dropped automatically, because other
          * clients may have written to it.
          */
-        private Refusal unfinished(Refusal why) {
-            return new Refusal(
+        private AgentException unfinished(AgentException why) {
+            return new AgentException(
                     why.exitCode(),
                     why.code(),
                     String.valueOf(why.getMessage()),
@@ -148,15 +148,15 @@ final class DatabaseCommands {
         }
     }
 
-    private record Told(ProgressLines lines) implements Transfer.Progress {
+    private record ImportProgress(ProgressLines lines) implements Transfer.Progress {
         @Override
         public void copied(String table, long rows) {
-            lines.underWay("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
+            lines.inProgress("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
         }
 
         @Override
         public void compared(String table, long rows) {
-            lines.underWay("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
+            lines.inProgress("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
         }
     }
 
@@ -185,9 +185,9 @@ final class DatabaseCommands {
             Path target = NewFile.at(file, name + ".db");
             Path unfinished = target.resolveSibling(target.getFileName() + ".part");
             ProgressLines lines = new ProgressLines(this);
-            lines.underWay("copy", "the node is copying the database", 0, 0);
+            lines.inProgress("copy", "the node is copying the database", 0, 0);
             try {
-                Connection.open(this)
+                AdminClients.open(this)
                         .download(
                                 "POST",
                                 DatabaseRoutes.fileOf(name, stale),
@@ -198,7 +198,7 @@ final class DatabaseCommands {
                 lines.endLine();
                 Files.deleteIfExists(unfinished);
             }
-            lines.done("exported", Sizes.words(Files.size(target)) + " in " + target);
+            lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);
             lines.result("DatabaseExport", Map.of("database", name, "file", target.toString()));
             if (global.output == OutputForm.QUIET) {
                 out().println(target);
@@ -213,13 +213,13 @@ final class DatabaseCommands {
                     int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
                     if (read < 0) {
                         throw new EOFException(
-                                "the database download ended prematurely after " + Sizes.words(received));
+                                "the database download ended prematurely after " + Sizes.format(received));
                     }
                     out.write(buffer, 0, read);
                     received += read;
-                    lines.underWay(
+                    lines.inProgress(
                             "receive",
-                            "receiving " + Sizes.words(received) + " / " + Sizes.words(length),
+                            "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
                             received,
                             length);
                 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
@@ -32,11 +32,12 @@ final class DecryptedFile implements AutoCloseable {
      */
     static DecryptedFile of(Path file, @Nullable Path passphraseFile) throws IOException {
         BackupCommand.requireFile(file);
-        if (!EncryptedBackup.isOne(file)) {
+        if (!EncryptedBackup.isEncryptedBackup(file)) {
             return new DecryptedFile(file, null);
         }
         if (passphraseFile == null) {
-            throw new Refusal(ExitCode.USAGE, "ENCRYPTED", file + " is encrypted.", "Add --passphrase-file FILE.");
+            throw new AgentException(
+                    ExitCode.USAGE, "ENCRYPTED", file + " is encrypted.", "Add --passphrase-file FILE.");
         }
         Passphrase passphrase = BackupCommand.passphrase(passphraseFile);
         Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -53,13 +54,13 @@ final class DecryptedFile implements AutoCloseable {
             whole = true;
             return decrypted;
         } catch (WrongPassphraseException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TOKEN,
                     "WRONG_PASSPHRASE",
                     "Cannot decrypt " + file + ": the passphrase in " + passphraseFile + " is wrong.",
                     "");
         } catch (DamagedBackupException e) {
-            throw BackupCommand.damaged(file, e);
+            throw BackupCommand.corrupt(file, e);
         } finally {
             if (!whole) {
                 decrypted.close();

@@ -3,14 +3,14 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.DefragRoute;
-import io.quorlite.agent.admin.DefragRoute.Given;
-import io.quorlite.agent.admin.DefragRoute.Wish;
+import io.quorlite.agent.admin.DefragRoute.DefragRequest;
+import io.quorlite.agent.admin.DefragRoute.DefragResult;
 import io.quorlite.agent.admin.MemberStatus;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ final class DefragCommand extends AgentCommand {
     /** The duration of one request, and so the longest that a member continues after the command is interrupted. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
-    private static final Duration STEP_ANSWER = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     @Option(names = "--cluster", description = "Defragment all nodes one at a time, the leader last.")
     boolean cluster;
@@ -64,14 +64,14 @@ final class DefragCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws InterruptedException {
-        Duration between = Durations.parse("--pause", pause, "s");
-        AdminClient node = Connection.open(this);
+        Duration between = DurationText.parse("--pause", pause, "s");
+        AdminClient node = AdminClients.open(this);
         ProgressLines progress = new ProgressLines(this);
         List<Member> members = cluster ? all(node, progress, between) : List.of(one(node, null, progress));
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
-            progress.say(NodeNamed.in(
+            progress.say(SuggestedCommands.withNodeOptions(
                     "Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
                             + " down: node-agent status",
                     global,
@@ -100,23 +100,23 @@ final class DefragCommand extends AgentCommand {
             MemberStatus member = next.get();
             seen.add(member.id());
             if (member.state().equals("down")) {
-                done.add(told(
+                done.add(report(
                         new Member(member.name(), null, null, false, "skipped because the node is down"), progress));
                 continue;
             }
             try {
                 done.add(one(node, member, progress));
                 worked = true;
-            } catch (Refusal e) {
+            } catch (AgentException e) {
                 worked |= e.exitCode() != ExitCode.VERSION_SKEW; // a member that is too old did no work
-                done.add(told(new Member(member.name(), null, null, false, e.getMessage()), progress));
+                done.add(report(new Member(member.name(), null, null, false, e.getMessage()), progress));
             }
         }
     }
 
     /** Returns the next member to defragment. The current leader comes last. */
     private static Optional<MemberStatus> next(AdminClient node, Set<String> seen) {
-        List<MemberStatus> left = node.get("/v1/status", ClusterStatus.class, STEP_ANSWER).members().stream()
+        List<MemberStatus> left = node.get("/v1/status", ClusterStatus.class, STEP_TIMEOUT).members().stream()
                 .filter(member -> !seen.contains(member.id()))
                 .toList();
         return left.stream()
@@ -127,7 +127,8 @@ final class DefragCommand extends AgentCommand {
 
     private static void pause(Duration between, ProgressLines progress) throws InterruptedException {
         for (long left = between.toSeconds(); left > 0; left--) {
-            progress.underWay("pause", "next node in " + left + " s", between.toSeconds() - left, between.toSeconds());
+            progress.inProgress(
+                    "pause", "next node in " + left + " s", between.toSeconds() - left, between.toSeconds());
             TimeUnit.SECONDS.sleep(1);
         }
         progress.endLine();
@@ -143,15 +144,17 @@ final class DefragCommand extends AgentCommand {
         long before = -1;
         while (true) {
             long left = TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime());
-            Wish wish = new Wish(member == null ? null : member.id(), Math.max(1, Math.min(left, STEP.toSeconds())));
-            Given given = Json.read(node.call("POST", DefragRoute.PATH, wish, STEP_ANSWER), Given.class);
+            DefragRequest wish = new DefragRequest(
+                    member == null ? null : member.id(), Math.max(1, Math.min(left, STEP.toSeconds())));
+            DefragResult given = Json.read(node.call("POST", DefragRoute.PATH, wish, STEP_TIMEOUT), DefragResult.class);
             before = before < 0 ? given.bytesBefore() : before;
             if (given.complete() || System.nanoTime() - endNanos >= 0) {
                 String error = given.complete() ? null : "timed out before all unused space was reclaimed";
-                return told(new Member(given.member(), before, given.bytesAfter(), given.complete(), error), progress);
+                return report(
+                        new Member(given.member(), before, given.bytesAfter(), given.complete(), error), progress);
             }
-            String sizes = Sizes.words(before) + ", now " + Sizes.words(given.bytesAfter());
-            progress.underWay(
+            String sizes = Sizes.format(before) + ", now " + Sizes.format(given.bytesAfter());
+            progress.inProgress(
                     given.member(),
                     "defragmenting " + given.member() + ": was " + sizes,
                     before - given.bytesAfter(),
@@ -159,10 +162,10 @@ final class DefragCommand extends AgentCommand {
         }
     }
 
-    private Member told(Member member, ProgressLines progress) {
+    private Member report(Member member, ProgressLines progress) {
         String sizes = member.bytesBefore() == null || member.bytesAfter() == null
                 ? ""
-                : Sizes.words(member.bytesBefore()) + " before, " + Sizes.words(member.bytesAfter()) + " now";
+                : Sizes.format(member.bytesBefore()) + " before, " + Sizes.format(member.bytesAfter()) + " now";
         if (member.error() != null) {
             progress.say(member.name() + ": " + (sizes.isEmpty() ? "" : sizes + "; ") + member.error());
         } else if (!global.output.isMachine()) {

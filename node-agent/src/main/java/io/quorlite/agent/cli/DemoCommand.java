@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.demo.DemoCluster;
 import io.quorlite.agent.demo.DemoNode;
-import io.quorlite.agent.demo.SteadyWrites;
+import io.quorlite.agent.demo.DemoWorkload;
 import io.quorlite.agent.page.PageServer;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
                 + " the leader with a key press. All its processes and files are removed on exit.")
 final class DemoCommand extends AgentCommand {
     private static final char KILL = 'k';
-    private static final char BRING_BACK = 'b';
-    private static final long LOOK_MILLIS = 1_000;
+    private static final char RESTART = 'b';
+    private static final long POLL_MILLIS = 1_000;
     private static final long WAIT_SECONDS = 180;
 
     @Option(
@@ -46,9 +46,9 @@ final class DemoCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        Duration limit = time == null ? null : Durations.parse("--for", time, "s");
+        Duration limit = time == null ? null : DurationText.parse("--for", time, "s");
         if (limit == null && !Terminal.isInteractive()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NO_TERMINAL",
                     "The interactive demo requires a terminal.",
@@ -57,16 +57,16 @@ final class DemoCommand extends AgentCommand {
         ProgressLines progress = new ProgressLines(this);
         long startNanos = System.nanoTime();
         try (DemoCluster cluster = DemoCluster.start()) {
-            progress.underWay("start", "three nodes are starting", 0, 3);
+            progress.inProgress("start", "three nodes are starting", 0, 3);
             cluster.awaitReady();
             progress.done("three nodes run", "3 nodes started", "after " + seconds(startNanos));
-            try (PageServer page = PageServer.start(0, cluster::answer);
-                    SteadyWrites writes = SteadyWrites.begin(cluster.nodes())) {
+            try (PageServer page = PageServer.start(0, cluster::respond);
+                    DemoWorkload writes = DemoWorkload.begin(cluster.nodes())) {
                 progress.done("see them", "status page", page.address());
                 progress.done(
                         "ask them",
                         "read the keys",
-                        "etcdctl --endpoints=" + endpoints(cluster) + " get --prefix " + SteadyWrites.prefix());
+                        "etcdctl --endpoints=" + endpoints(cluster) + " get --prefix " + DemoWorkload.prefix());
                 new Play(cluster, writes, progress).run(limit);
             }
         }
@@ -85,10 +85,10 @@ final class DemoCommand extends AgentCommand {
     /** The interactive part of the demo, which lasts while the writes run. */
     private static final class Play {
         private final DemoCluster cluster;
-        private final SteadyWrites writes;
+        private final DemoWorkload writes;
         private final ProgressLines progress;
 
-        Play(DemoCluster cluster, SteadyWrites writes, ProgressLines progress) {
+        Play(DemoCluster cluster, DemoWorkload writes, ProgressLines progress) {
             this.cluster = cluster;
             this.writes = writes;
             this.progress = progress;
@@ -100,7 +100,7 @@ final class DemoCommand extends AgentCommand {
          * @param limit the duration of an automatic run, or null to run until the user quits
          */
         void run(@Nullable Duration limit) throws InterruptedException {
-            try (Keys keys = Terminal.isInteractive() ? Keys.ofTerminal() : Keys.NONE) {
+            try (KeyPresses keys = Terminal.isInteractive() ? KeyPresses.ofTerminal() : KeyPresses.NONE) {
                 if (Terminal.isInteractive()) {
                     progress.say("  press k to kill the leader, b to bring it back, q to quit");
                 }
@@ -110,12 +110,12 @@ final class DemoCommand extends AgentCommand {
                     key = next(keys, cues);
                     switch (key) {
                         case KILL -> killLeader();
-                        case BRING_BACK -> bringBack();
+                        case RESTART -> restartNode();
                         default -> {} // ignore other keys
                     }
-                } while (key != Keys.END);
+                } while (key != KeyPresses.END);
             }
-            requireAll();
+            verifyWrites();
         }
 
         private static Deque<Cue> cues(Duration limit) {
@@ -123,24 +123,24 @@ final class DemoCommand extends AgentCommand {
             long third = limit.toNanos() / 3;
             return new ArrayDeque<>(List.of(
                     new Cue(now + third, KILL),
-                    new Cue(now + 2 * third, BRING_BACK),
-                    new Cue(now + 3 * third, Keys.END)));
+                    new Cue(now + 2 * third, RESTART),
+                    new Cue(now + 3 * third, KeyPresses.END)));
         }
 
         /**
          * Returns the next key, pressed by the user or scheduled by the script. Shows the cluster's state while
          * waiting.
          */
-        private char next(Keys keys, Deque<Cue> cues) throws InterruptedException {
+        private char next(KeyPresses keys, Deque<Cue> cues) throws InterruptedException {
             while (true) {
                 Cue cue = cues.peek();
                 long leftMillis =
-                        cue == null ? LOOK_MILLIS : TimeUnit.NANOSECONDS.toMillis(cue.atNanos() - System.nanoTime());
+                        cue == null ? POLL_MILLIS : TimeUnit.NANOSECONDS.toMillis(cue.atNanos() - System.nanoTime());
                 if (leftMillis <= 0) {
                     return cues.remove().key();
                 }
                 show();
-                Character pressed = keys.await(Math.min(leftMillis, LOOK_MILLIS));
+                Character pressed = keys.await(Math.min(leftMillis, POLL_MILLIS));
                 if (pressed != null) {
                     return pressed;
                 }
@@ -152,7 +152,7 @@ final class DemoCommand extends AgentCommand {
             String nodes = cluster.nodes().stream()
                     .map(node -> node.name() + state(node, leader))
                     .collect(Collectors.joining(", "));
-            SteadyWrites.Figures figures = writes.figures();
+            DemoWorkload.Stats figures = writes.stats();
             String text = String.format(
                     Locale.ROOT,
                     "%s; %.0f writes/s, %.1f ms each, %,d total",
@@ -160,7 +160,7 @@ final class DemoCommand extends AgentCommand {
                     figures.perSecond(),
                     figures.millis(),
                     figures.total());
-            progress.underWay("writes", text, figures.total(), 0);
+            progress.inProgress("writes", text, figures.total(), 0);
         }
 
         private static String state(DemoNode node, String leader) {
@@ -189,7 +189,7 @@ final class DemoCommand extends AgentCommand {
             progress.done(leader.name() + " is killed", "it was the leader");
             long millis = TimeUnit.NANOSECONDS.toMillis(watch(next) - killedNanos);
             progress.done(cluster.awaitLeader().name() + " leads", "writes resumed after " + millis + " ms");
-            requireAll();
+            verifyWrites();
         }
 
         /** Waits for {@code event}, showing the cluster's state meanwhile. */
@@ -197,34 +197,34 @@ final class DemoCommand extends AgentCommand {
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
             while (System.nanoTime() < deadlineNanos) {
                 try {
-                    return event.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                    return event.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     show();
                 } catch (ExecutionException e) {
-                    throw Diagnosis.refusal(Objects.requireNonNullElse(e.getCause(), e));
+                    throw ErrorTranslator.toAgentException(Objects.requireNonNullElse(e.getCause(), e));
                 }
             }
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TIMEOUT,
                     "The demo cluster did not recover within " + WAIT_SECONDS + " s. This machine may be overloaded.");
         }
 
-        private void bringBack() throws InterruptedException {
+        private void restartNode() throws InterruptedException {
             Optional<DemoNode> down = down();
             if (down.isEmpty()) {
                 progress.say("  all three nodes are running: press k to kill the leader first");
                 return;
             }
             long startNanos = System.nanoTime();
-            watch(cluster.bringBack(down.get()));
+            watch(cluster.restart(down.get()));
             progress.done(down.get().name() + " is back", "restarted and caught up in " + seconds(startNanos));
         }
 
         /** Verifies that the acknowledged writes can be read back. */
-        private void requireAll() throws InterruptedException {
-            SteadyWrites.ReadBack found = writes.readBack(cluster.nodes().indexOf(cluster.awaitLeader()));
+        private void verifyWrites() throws InterruptedException {
+            DemoWorkload.ReadBack found = writes.readBack(cluster.nodes().indexOf(cluster.awaitLeader()));
             if (found.lost() > 0) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CORRUPTION,
                         String.format(
                                 Locale.ROOT,

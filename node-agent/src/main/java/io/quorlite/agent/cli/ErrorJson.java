@@ -4,13 +4,13 @@ import com.google.gson.JsonObject;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 
 /** Formats an error as JSON for standard error. */
 final class ErrorJson {
     private ErrorJson() {}
 
-    static String of(Refusal refusal) {
+    static String of(AgentException refusal) {
         JsonObject whole = new JsonObject();
         whole.addProperty("apiVersion", Configuration.API_VERSION);
         Json.tree(ErrorReply.of(refusal))

@@ -2,9 +2,9 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.EventsCleanup;
+import io.quorlite.agent.admin.EventsCleanupRequest;
 import io.quorlite.agent.admin.EventsStep;
-import io.quorlite.agent.admin.EventsWish;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.refusal.ExitCode;
@@ -61,16 +61,17 @@ final class EventsCommand extends GroupCommand {
 
         @Override
         ExitCode execute() {
-            AdminClient node = Connection.open(this);
+            AdminClient node = AdminClients.open(this);
             ProgressLines progress = new ProgressLines(this);
-            EventsWish all = new EventsWish(dryRun, keptSeconds(), namespace, prefix, null, null);
+            EventsCleanupRequest all = new EventsCleanupRequest(dryRun, keptSeconds(), namespace, prefix, null, null);
             if (dryRun) {
                 show(steps(node, all, progress), progress);
                 return ExitCode.OK;
             }
-            EventsWish wish = all;
+            EventsCleanupRequest wish = all;
             if (!global.yes) {
-                EventsWish listing = new EventsWish(true, all.minTTLToKeepSeconds(), namespace, prefix, null, null);
+                EventsCleanupRequest listing =
+                        new EventsCleanupRequest(true, all.minTTLToKeepSeconds(), namespace, prefix, null, null);
                 Events listed = steps(node, listing, progress);
                 if (listed.all.isEmpty()) {
                     show(listed, progress);
@@ -86,7 +87,7 @@ final class EventsCommand extends GroupCommand {
         private @Nullable Long keptSeconds() {
             return minTtlToKeep == null
                     ? null
-                    : (Long) Durations.parse("--min-ttl-to-keep", minTtlToKeep, "s")
+                    : (Long) DurationText.parse("--min-ttl-to-keep", minTtlToKeep, "s")
                             .toSeconds();
         }
 
@@ -94,9 +95,9 @@ final class EventsCommand extends GroupCommand {
          * Runs cleanup steps until none remain. Events written after the first step are skipped, so the loop
          * terminates.
          */
-        private Events steps(AdminClient node, EventsWish first, ProgressLines progress) {
+        private Events steps(AdminClient node, EventsCleanupRequest first, ProgressLines progress) {
             Events events = new Events();
-            EventsWish wish = first;
+            EventsCleanupRequest wish = first;
             while (true) {
                 String reply = node.call("POST", EventsCleanup.PATH, wish, timeout(LIMIT));
                 EventsStep step = Json.read(reply, EventsStep.class);
@@ -106,7 +107,7 @@ final class EventsCommand extends GroupCommand {
                     return events;
                 }
                 String done = wish.dryRun() ? "found " : "deleted ";
-                progress.underWay("events", done + events.words(), events.all.size(), 0);
+                progress.inProgress("events", done + events.words(), events.all.size(), 0);
                 wish = wish.after(wish.upToRevision() == null ? step.revision() : wish.upToRevision(), step.next());
             }
         }
@@ -124,7 +125,7 @@ final class EventsCommand extends GroupCommand {
                 if (dryRun) {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {
-                    out().println(NodeNamed.in(
+                    out().println(SuggestedCommands.withNodeOptions(
                             "The next compaction frees their space. To compact now: node-agent compact",
                             global,
                             false));
@@ -151,7 +152,7 @@ final class EventsCommand extends GroupCommand {
         }
 
         String words() {
-            return all.size() + (all.size() == 1 ? " event (" : " events (") + Sizes.words(bytes) + ")";
+            return all.size() + (all.size() == 1 ? " event (" : " events (") + Sizes.format(bytes) + ")";
         }
 
         TextTable byNamespace() {
@@ -162,7 +163,7 @@ final class EventsCommand extends GroupCommand {
                 sum[1] += event.bytes();
             }
             TextTable table = new TextTable("NAMESPACE", "EVENTS", "SIZE");
-            sums.forEach((name, sum) -> table.row(Clean.text(name), Long.toString(sum[0]), Sizes.words(sum[1])));
+            sums.forEach((name, sum) -> table.row(Clean.text(name), Long.toString(sum[0]), Sizes.format(sum[1])));
             return table;
         }
 

@@ -1,13 +1,13 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.copy.ClientFiles;
-import io.quorlite.agent.copy.Comparison;
+import io.quorlite.agent.copy.ClientCredentials;
 import io.quorlite.agent.copy.Contents;
+import io.quorlite.agent.copy.CopyTarget;
 import io.quorlite.agent.copy.EtcdConnection;
 import io.quorlite.agent.copy.EtcdLogin;
 import io.quorlite.agent.copy.EtcdSource;
+import io.quorlite.agent.copy.KeyComparison;
 import io.quorlite.agent.copy.Source;
-import io.quorlite.agent.copy.Target;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
@@ -68,25 +68,25 @@ final class ExportCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws IOException {
-        ClientFiles files = new ClientFiles(
+        ClientCredentials files = new ClientCredentials(
                 "--target-", authority, certificate, key, EtcdLogin.of("--target-", user, passwordFile));
-        String here = NodesEtcd.address(this);
+        String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
-        try (Source source = new EtcdSource(NodesEtcd.open(here), keys);
-                Target target = Target.without(EtcdConnection.open(to, files), keys)) {
+        try (Source source = new EtcdSource(LocalEtcdEndpoint.open(here), keys);
+                CopyTarget target = CopyTarget.withEmptyPrefix(EtcdConnection.open(to, files), keys)) {
             CopySteps steps = new CopySteps(
                     this,
                     source,
                     target,
                     "export " + to + " " + prefix,
                     "Export to an etcd with a new data directory.");
-            Contents contents = steps.look();
+            Contents contents = steps.inspect();
             steps.noteOmitted("history, revisions, users, roles, compact_rev_key and SQL databases");
             if (dryRun) {
-                steps.foretell("Export");
+                steps.printDryRun("Export");
                 return ExitCode.OK;
             }
-            Comparison comparison = steps.carryOut(contents);
+            KeyComparison comparison = steps.copyAndCompare(contents);
             steps.report("Export", contents, comparison);
             var unused = steps.warnOfRevisions(
                     comparison,

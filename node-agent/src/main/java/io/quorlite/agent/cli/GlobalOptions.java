@@ -77,6 +77,6 @@ final class GlobalOptions {
      * if none was given.
      */
     String forThisNode() {
-        return dataDirectory == null ? "" : " --data-dir " + NodeNamed.quoted(dataDirectory.toString());
+        return dataDirectory == null ? "" : " --data-dir " + SuggestedCommands.quoted(dataDirectory.toString());
     }
 }

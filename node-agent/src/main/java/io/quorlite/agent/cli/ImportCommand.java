@@ -1,14 +1,14 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.copy.ClientFiles;
-import io.quorlite.agent.copy.Comparison;
+import io.quorlite.agent.copy.ClientCredentials;
 import io.quorlite.agent.copy.Contents;
+import io.quorlite.agent.copy.CopyTarget;
 import io.quorlite.agent.copy.EtcdLogin;
+import io.quorlite.agent.copy.KeyComparison;
 import io.quorlite.agent.copy.Source;
 import io.quorlite.agent.copy.Sources;
-import io.quorlite.agent.copy.Target;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.datastore.HeapLimits;
 import io.quorlite.datastore.IndexMemory;
@@ -70,11 +70,11 @@ final class ImportCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        ClientFiles files = new ClientFiles(
+        ClientCredentials files = new ClientCredentials(
                 "--source-", authority, certificate, key, EtcdLogin.of("--source-", user, passwordFile));
-        String here = NodesEtcd.address(this);
+        String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
-        try (Target target = Target.empty(NodesEtcd.open(here), keys);
+        try (CopyTarget target = CopyTarget.empty(LocalEtcdEndpoint.open(here), keys);
                 Source source = Sources.open(from, keys, files)) {
             CopySteps steps = new CopySteps(
                     this,
@@ -82,25 +82,25 @@ final class ImportCommand extends AgentCommand {
                     target,
                     "import " + from + " " + prefix,
                     "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR");
-            Contents contents = steps.look();
+            Contents contents = steps.inspect();
             requireHeap(contents);
             steps.noteOmitted("history, revisions, users, roles and compact_rev_key");
             if (dryRun) {
-                steps.foretell("Import");
+                steps.printDryRun("Import");
                 return ExitCode.OK;
             }
-            Comparison comparison = steps.carryOut(contents);
+            KeyComparison comparison = steps.copyAndCompare(contents);
             steps.report("Import", contents, comparison);
-            goOn(steps, comparison);
+            printRevisionAdvice(steps, comparison);
             steps.say("Point kube-apiserver at:  --etcd-servers=" + here);
             return ExitCode.OK;
         }
     }
 
     private void requireHeap(Contents contents) {
-        IndexMemory index = NodesEtcd.status(this).indexMemory();
+        IndexMemory index = LocalEtcdEndpoint.status(this).indexMemory();
         if (index != null && contents.indexBytes() >= index.limitBytes()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_SPACE",
                     "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
@@ -110,7 +110,7 @@ final class ImportCommand extends AgentCommand {
         }
     }
 
-    private void goOn(CopySteps steps, Comparison comparison) {
+    private void printRevisionAdvice(CopySteps steps, KeyComparison comparison) {
         long behind = steps.warnOfRevisions(
                 comparison, "Alternatively, first raise this cluster's revision above the source's:");
         if (behind > 0) {

@@ -3,14 +3,14 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.TextFile;
-import io.quorlite.agent.node.Background;
-import io.quorlite.agent.node.GivenAuthority;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.ProvidedCa;
 import io.quorlite.agent.pki.Pem;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sysinfo.HostChecks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ final class InitCommand extends AgentCommand {
     @Nullable Path caKey;
 
     @Override
-    boolean makesNode() {
+    boolean createsNode() {
         return true;
     }
 
@@ -70,14 +70,14 @@ final class InitCommand extends AgentCommand {
         NodeStatus status;
         try {
             if (caCertificate != null || caKey != null) {
-                giveAuthority(folder);
+                importCa(folder);
             }
             setup.write();
             status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         } catch (IOException | RuntimeException e) {
-            boolean runs = e instanceof Refusal refusal && refusal.code().equals("TIMEOUT");
+            boolean runs = e instanceof AgentException refusal && refusal.code().equals("TIMEOUT");
             if (!runs) {
-                giveUp(folder, certified);
+                rollBack(folder, certified);
             }
             throw e;
         }
@@ -86,8 +86,8 @@ final class InitCommand extends AgentCommand {
     }
 
     /** Removes the files of a failed attempt, so that {@code init} can be retried with a different CA or none. */
-    private static void giveUp(DataFolder folder, boolean certified) throws IOException {
-        GivenAuthority.forget(folder);
+    private static void rollBack(DataFolder folder, boolean certified) throws IOException {
+        ProvidedCa.delete(folder);
         if (!certified) {
             new PkiDirectory(folder.pki()).clear();
         }
@@ -99,27 +99,28 @@ final class InitCommand extends AgentCommand {
         RestoredFolder.finishReplacing(folder);
         folder.requireNotOfEtcd();
         if (folder.isInitialised()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "INITIALISED",
                     "A node already exists in " + folder.root() + ".",
                     "Start it: node-agent start; check it: node-agent status; or move its data aside: node-agent reset");
         }
-        if (new Background(folder).process().isPresent()) {
-            throw new Refusal(
+        if (new BackgroundProcess(folder).process().isPresent()) {
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "A plaintext node is running in " + folder.root() + ". Stop it first; init keeps its data.");
         }
     }
 
-    private void giveAuthority(DataFolder folder) throws IOException {
+    private void importCa(DataFolder folder) throws IOException {
         if (caCertificate == null || caKey == null) {
-            throw new Refusal(ExitCode.USAGE, "--ca-cert and --ca-key must be specified together");
+            throw new AgentException(ExitCode.USAGE, "--ca-cert and --ca-key must be specified together");
         }
         try {
-            GivenAuthority.store(folder, TextFile.read(caCertificate), TextFile.read(caKey));
+            ProvidedCa.store(folder, TextFile.read(caCertificate), TextFile.read(caKey));
         } catch (CertificateException e) {
-            throw new Refusal(ExitCode.IDENTITY, "the CA in " + caCertificate + " cannot be used: " + e.getMessage());
+            throw new AgentException(
+                    ExitCode.IDENTITY, "the CA in " + caCertificate + " cannot be used: " + e.getMessage());
         }
     }
 
@@ -131,7 +132,7 @@ final class InitCommand extends AgentCommand {
             boolean kept,
             double seconds)
             throws IOException {
-        X509Certificate authority = authority(folder);
+        X509Certificate authority = caCertificate(folder);
         if (kept) {
             progress.done("data kept", "revision " + status.revision());
         }
@@ -168,7 +169,7 @@ final class InitCommand extends AgentCommand {
         }
     }
 
-    private static X509Certificate authority(DataFolder folder) throws IOException {
+    private static X509Certificate caCertificate(DataFolder folder) throws IOException {
         try {
             return Pem.certificates(Files.readString(folder.pki().resolve("ca.crt")))
                     .get(0);

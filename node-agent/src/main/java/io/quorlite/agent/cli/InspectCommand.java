@@ -9,8 +9,8 @@ import io.quorlite.agent.config.Version;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.inspection.DirectoryFacts;
 import io.quorlite.agent.inspection.SupportBundle;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.sysinfo.HostChecks;
 import java.io.IOException;
@@ -53,16 +53,16 @@ final class InspectCommand extends AgentCommand {
     private static final String CERTIFICATES = "certificates.json";
 
     /** The admin API path to query for each file of the bundle. */
-    private static final Map<String, String> ANSWERS = new LinkedHashMap<>();
+    private static final Map<String, String> API_PATHS = new LinkedHashMap<>();
 
     static {
-        ANSWERS.put("status.json", "/v1/status");
-        ANSWERS.put("node.json", "/v1/node");
-        ANSWERS.put("settings.json", "/v1/config");
-        ANSWERS.put(CERTIFICATES, "/v1/certs");
-        ANSWERS.put("activity.json", "/v1/activity?after=0");
-        ANSWERS.put("metrics.txt", "/metrics");
-        ANSWERS.put("threads.txt", "/v1/threads");
+        API_PATHS.put("status.json", "/v1/status");
+        API_PATHS.put("node.json", "/v1/node");
+        API_PATHS.put("settings.json", "/v1/config");
+        API_PATHS.put(CERTIFICATES, "/v1/certs");
+        API_PATHS.put("activity.json", "/v1/activity?after=0");
+        API_PATHS.put("metrics.txt", "/metrics");
+        API_PATHS.put("threads.txt", "/v1/threads");
     }
 
     @Option(
@@ -84,14 +84,14 @@ final class InspectCommand extends AgentCommand {
         SupportBundle bundle = new SupportBundle();
         bundle.add("versions.txt", InspectCommand::versions);
         try {
-            AdminClient node = Connection.open(this);
+            AdminClient node = AdminClients.open(this);
             node.call("GET", "/v1/node", null, timeout(CALL));
-            answers(bundle, node, here && !Files.isDirectory(folder().pki()));
-        } catch (Refusal e) {
+            addApiResponses(bundle, node, here && !Files.isDirectory(folder().pki()));
+        } catch (AgentException e) {
             if (!here) {
                 throw e; // a remote node has no local files to collect
             }
-            ANSWERS.keySet().forEach(file -> bundle.lacks(file, e));
+            API_PATHS.keySet().forEach(file -> bundle.addMissing(file, e));
             bundle.add("settings-of-next-start.json", () -> settings(folder()));
         }
         if (here) {
@@ -106,7 +106,7 @@ final class InspectCommand extends AgentCommand {
         DataFolder folder = folder();
         folder.requireAccess();
         if (!Files.isDirectory(folder.root())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "No node found in " + folder.root() + ". Specify its data directory with --data-dir DIR");
         }
@@ -126,8 +126,8 @@ final class InspectCommand extends AgentCommand {
      *
      * @param plain whether the node runs in plaintext and so has no certificates
      */
-    private void answers(SupportBundle bundle, AdminClient node, boolean plain) throws InterruptedException {
-        for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
+    private void addApiResponses(SupportBundle bundle, AdminClient node, boolean plain) throws InterruptedException {
+        for (Map.Entry<String, String> answer : API_PATHS.entrySet()) {
             if (!plain || !answer.getKey().equals(CERTIFICATES)) {
                 bundle.add(answer.getKey(), () -> node.call("GET", answer.getValue(), null, timeout(CALL)));
             }
@@ -144,7 +144,7 @@ final class InspectCommand extends AgentCommand {
         for (Path log :
                 List.of(folder.log(), folder.log().resolveSibling(folder.log().getFileName() + ".1"))) {
             if (Files.exists(log)) {
-                bundle.add(String.valueOf(log.getFileName()), () -> DirectoryFacts.end(log, LOG_BYTES_MAX));
+                bundle.add(String.valueOf(log.getFileName()), () -> DirectoryFacts.tail(log, LOG_BYTES_MAX));
             }
         }
         bundle.add("service.log", () -> {
@@ -199,7 +199,7 @@ final class InspectCommand extends AgentCommand {
         } else if (global.output == OutputForm.QUIET) {
             out().println(target);
         } else {
-            new ProgressLines(this).done("written", target + "  (" + Sizes.words(Files.size(target)) + ")");
+            new ProgressLines(this).done("written", target + "  (" + Sizes.format(Files.size(target)) + ")");
             bundle.missing().values().stream()
                     .distinct()
                     .forEach(why -> out().println("The bundle is incomplete: " + why));

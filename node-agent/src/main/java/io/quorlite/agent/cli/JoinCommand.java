@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.join.JoinExchange;
@@ -12,8 +12,8 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.pki.CertificateRequests;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.sysinfo.HostChecks;
 import io.quorlite.agent.token.JoinToken;
@@ -94,7 +94,7 @@ final class JoinCommand extends AgentCommand {
     boolean noStart;
 
     @Override
-    boolean makesNode() {
+    boolean createsNode() {
         return true;
     }
 
@@ -117,7 +117,7 @@ final class JoinCommand extends AgentCommand {
         }
 
         // Existing data stays in place until the cluster has admitted this node.
-        DataFolder made = replaces ? OldData.besides(folder) : folder;
+        DataFolder made = replaces ? OldData.stagingFolder(folder) : folder;
         NodeSetup setup = NodeSetup.of(made, options.given(this));
         setup.confirmAddress(this);
         progress.done("host checks", HostChecks.summary(setup.checkHost()));
@@ -129,17 +129,17 @@ final class JoinCommand extends AgentCommand {
         }
         Duration limit = timeout(LIMIT);
         long deadlineNanos = startNanos + limit.toNanos();
-        Optional<PeerAddress> contact = granted(made, setup, parsed, limit, progress);
+        Optional<PeerAddress> contact = obtainGrant(made, setup, parsed, limit, progress);
         if (replaces) {
             Path aside = OldData.replace(folder, made);
             progress.done("old data moved", "to " + aside);
             progress.say("  to restore the old data: node-agent reset --force" + global.forThisNode() + ", then "
-                    + OldData.wayBack(folder, aside));
+                    + OldData.undoCommand(folder, aside));
         }
         if (noStart) {
             return ExitCode.OK;
         }
-        JoinedNode node = new JoinedNode(this, folder, progress, deadlineNanos);
+        JoiningNode node = new JoiningNode(this, folder, progress, deadlineNanos);
         node.start();
         if (wait == Wait.NONE) {
             progress.say(setup.name()
@@ -161,7 +161,7 @@ final class JoinCommand extends AgentCommand {
             return TextFile.read(Path.of(tokenFile));
         }
         if (given.isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "join requires a token or --token-file. To create a token: "
                             + Suggestion.on("a member", "add-node"));
@@ -175,7 +175,7 @@ final class JoinCommand extends AgentCommand {
      *
      * @return the member that granted the request, or empty if an earlier grant was reused
      */
-    private Optional<PeerAddress> granted(
+    private Optional<PeerAddress> obtainGrant(
             DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressLines progress)
             throws IOException, CertificateException {
         PkiDirectory pki = new PkiDirectory(folder.pki());
@@ -195,10 +195,10 @@ final class JoinCommand extends AgentCommand {
         String request = Base64.getEncoder().encodeToString(CertificateRequests.create(keys, setup.name()));
         JoinGrant grant;
         try {
-            grant = exchange.ask(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
-        } catch (Refusal e) {
+            grant = exchange.send(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
+        } catch (AgentException e) {
             if (e.exitCode() != ExitCode.TIMEOUT) {
-                forget(folder, pki); // nothing was granted, so clean up
+                cleanUp(folder, pki); // nothing was granted, so clean up
             }
             throw e;
         }
@@ -212,8 +212,8 @@ final class JoinCommand extends AgentCommand {
                             Duration.between(Instant.now(), own.getNotAfter().toInstant()))
                     .orElse(Duration.ZERO);
             progress.done(
-                    "certificate issued for " + setup.name() + " (expires in " + Durations.words(life.plusSeconds(60))
-                            + ", renews itself)",
+                    "certificate issued for " + setup.name() + " (expires in "
+                            + DurationText.format(life.plusSeconds(60)) + ", renews itself)",
                     "");
         }
         return Optional.ofNullable(reached.get());
@@ -245,8 +245,8 @@ final class JoinCommand extends AgentCommand {
                 Math.toIntExact(Math.min(limit.toSeconds(), 3600)));
     }
 
-    private static void forget(DataFolder folder, PkiDirectory pki) throws IOException {
-        pki.forgetJoinKeys();
+    private static void cleanUp(DataFolder folder, PkiDirectory pki) throws IOException {
+        pki.deleteJoinKeys();
         Files.deleteIfExists(folder.pki());
         try {
             if (!InPlaceMove.isNeeded(folder.root())) {

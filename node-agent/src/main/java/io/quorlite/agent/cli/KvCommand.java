@@ -37,7 +37,7 @@ final class KvCommand extends GroupCommand {
     }
 
     private static String text(AgentCommand command, String path, Object... query) {
-        AdminClient node = Connection.open(command);
+        AdminClient node = AdminClients.open(command);
         StringBuilder target = new StringBuilder(path);
         for (int i = 0; i < query.length; i += 2) {
             target.append(i == 0 ? '?' : '&')
@@ -88,7 +88,7 @@ final class KvCommand extends GroupCommand {
                     text.chars().noneMatch(c -> c == '\uFFFD' || (Character.isISOControl(c) && c != '\n' && c != '\t'));
             return plain
                     ? text
-                    : (found.form().isEmpty() ? "binary data" : found.form()) + ", " + Sizes.words(value.length)
+                    : (found.form().isEmpty() ? "binary data" : found.form()) + ", " + Sizes.format(value.length)
                             + "; redirect the output to a file or pipe to get the value";
         }
     }
@@ -140,7 +140,7 @@ final class KvCommand extends GroupCommand {
                 after = page.keys().isEmpty()
                         ? ""
                         : page.keys().get(page.keys().size() - 1).key();
-            } while (page.more() && limit > 0 && !page.keys().isEmpty() && !isUnread());
+            } while (page.more() && limit > 0 && !page.keys().isEmpty() && !isOutputClosed());
             return ExitCode.OK;
         }
 
@@ -152,7 +152,7 @@ final class KvCommand extends GroupCommand {
                 if (global.output == OutputForm.QUIET) {
                     out().println(key.key());
                 } else if (!global.output.isMachine()) {
-                    out().printf(LINE, key.modRevision(), Sizes.words(key.bytes()), key.key());
+                    out().printf(LINE, key.modRevision(), Sizes.format(key.bytes()), key.key());
                 }
             }
             out().flush();
@@ -181,7 +181,7 @@ final class KvCommand extends GroupCommand {
         ExitCode execute() {
             long end = seconds == null ? Long.MAX_VALUE : System.nanoTime() / 1_000_000_000 + seconds;
             long left;
-            while ((left = end - System.nanoTime() / 1_000_000_000) > 0 && !isUnread()) {
+            while ((left = end - System.nanoTime() / 1_000_000_000) > 0 && !isOutputClosed()) {
                 KeyRoutes.EventPage page = page(
                         this,
                         KeyRoutes.EVENTS,

@@ -4,9 +4,9 @@ import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,18 +22,18 @@ import picocli.CommandLine.Option;
 final class LeaveCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final Duration BY_ITSELF = Duration.ofSeconds(10);
+    private static final Duration EXIT_WAIT = Duration.ofSeconds(10);
 
     @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
     boolean force;
 
     @Override
     ExitCode execute() throws Exception {
-        AdminClient client = Connection.local(this);
+        AdminClient client = AdminClients.local(this);
         NodeStatus self = client.get("/v1/node", NodeStatus.class, CALL);
         ClusterStatus cluster = client.get("/v1/status", ClusterStatus.class, CALL);
         if (cluster.members().size() == 1) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "ONLY_COPY",
                     "This node holds the only copy of the data; leaving would delete the cluster. To wipe it:"
@@ -49,14 +49,14 @@ final class LeaveCommand extends AgentCommand {
 
     /** Waits for the removed node to exit on its own, and stops it if it does not exit in time. */
     private void stop(long pid) throws Exception {
-        Background background = new Background(folder());
-        long deadlineNanos = System.nanoTime() + BY_ITSELF.toNanos();
+        BackgroundProcess background = new BackgroundProcess(folder());
+        long deadlineNanos = System.nanoTime() + EXIT_WAIT.toNanos();
         while (background.process().isPresent() && System.nanoTime() < deadlineNanos) {
             TimeUnit.MILLISECONDS.sleep(50);
         }
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent() && running.get().pid() == pid) {
-            background.stop(running.get(), BY_ITSELF, () -> {});
+            background.stop(running.get(), EXIT_WAIT, () -> {});
         }
     }
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,7 +27,8 @@ final class MemberCommands {
 
     private abstract static class OnMember extends AgentCommand {
         Result call(String method, String node, String path, @Nullable Object body) {
-            return Json.read(Connection.open(this).call(method, path(node) + path, body, timeout(LIMIT)), Result.class);
+            return Json.read(
+                    AdminClients.open(this).call(method, path(node) + path, body, timeout(LIMIT)), Result.class);
         }
 
         static String path(String node) {
@@ -38,7 +39,7 @@ final class MemberCommands {
         String named(@Nullable String node) {
             return node != null
                     ? node
-                    : Connection.open(this)
+                    : AdminClients.open(this)
                             .get("/v1/node", NodeStatus.class, Duration.ofSeconds(10))
                             .name();
         }
@@ -47,7 +48,7 @@ final class MemberCommands {
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "MemberChange", result);
             } else if (global.output != OutputForm.QUIET) {
-                out().println(NodeNamed.in(sentence, global, false));
+                out().println(SuggestedCommands.withNodeOptions(sentence, global, false));
             }
         }
     }
@@ -111,7 +112,7 @@ final class MemberCommands {
 
     private static ExitCode changed(OnMember command, Result result, boolean auto, String role) {
         if (result.state().equals("pending")) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TIMEOUT,
                     "PENDING",
                     "The role change is pending: " + result.name() + " becomes " + role + " as soon as that is safe.",
@@ -138,7 +139,7 @@ final class MemberCommands {
 
         @Override
         ExitCode execute() {
-            AdminClient client = Connection.open(this);
+            AdminClient client = AdminClients.open(this);
             Object body = node == null ? Map.of() : Map.of("to", node);
             Leader moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), Leader.class);
             if (global.output.isMachine()) {
@@ -230,7 +231,7 @@ final class MemberCommands {
 
         @Override
         ExitCode execute() {
-            String reply = Connection.open(this).call("POST", "/v1/compact", null, timeout(LIMIT));
+            String reply = AdminClients.open(this).call("POST", "/v1/compact", null, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "Compaction", reply);
             } else if (global.output != OutputForm.QUIET) {

@@ -12,7 +12,7 @@ final class MembersCommand extends AgentCommand {
     @Override
     ExitCode execute() {
         ClusterStatus status =
-                Connection.open(this).get("/v1/status", ClusterStatus.class, timeout(Duration.ofSeconds(10)));
+                AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(Duration.ofSeconds(10)));
         if (global.output.isMachine()) {
             Output.machine(out(), global.output, "MemberList", Map.of("members", status.members()));
             return ExitCode.OK;

@@ -4,8 +4,8 @@ import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.MemberStatus;
 import io.quorlite.agent.monitoring.ExportedFile;
 import io.quorlite.agent.monitoring.ScrapeConfiguration;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class MonitoringCommand extends GroupCommand {
 
         @Override
         ExitCode execute() throws IOException {
-            ClusterStatus status = Connection.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL));
+            ClusterStatus status = AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL));
             ScrapeConfiguration scrape = scrape(status);
             List<ExportedFile> files = List.of(
                     new ExportedFile(SCRAPE, scrape.text(RULES)),
@@ -85,7 +85,8 @@ final class MonitoringCommand extends GroupCommand {
                             .map(address -> new ScrapeConfiguration.Target(address, member.name())))
                     .toList();
             if (targets.isEmpty()) {
-                throw new Refusal(ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
+                throw new AgentException(
+                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
             }
             Path pki = folder().pki();
             ScrapeConfiguration.Tls tls = new ScrapeConfiguration.Tls(
@@ -135,7 +136,7 @@ final class MonitoringCommand extends GroupCommand {
             lines.done("alert rules", written.get(1).toString());
             lines.done("dashboard", written.get(2) + "  (Grafana: Dashboards, New, Import)");
             out().println("Try it: prometheus --config.file="
-                    + NodeNamed.quoted(written.get(0).toString()));
+                    + SuggestedCommands.quoted(written.get(0).toString()));
             if (scrape.tls() != null) {
                 out().println("The Prometheus user must be able to read "
                         + scrape.tls().key() + ". This key grants admin access to the cluster.");

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -22,13 +22,14 @@ final class NewFile {
         }
         Path folder = target.getParent();
         if (folder != null && !Files.isDirectory(folder)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "Directory " + folder + " does not exist. Create it, or specify another path.");
         }
         return target;
     }
 
-    static Refusal exists(Path target) {
-        return new Refusal(ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
+    static AgentException exists(Path target) {
+        return new AgentException(
+                ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
     }
 }

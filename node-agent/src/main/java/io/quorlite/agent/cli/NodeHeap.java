@@ -2,8 +2,8 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.TextFile;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.service.InstalledService;
 import io.quorlite.datastore.HeapLimits;
 import java.io.IOException;
@@ -26,15 +26,15 @@ final class NodeHeap {
     /**
      * Checks that the node's configured heap is large enough.
      *
-     * @throws Refusal if the node could not load a key index of {@code indexBytes}
+     * @throws AgentException if the node could not load a key index of {@code indexBytes}
      */
-    static void requireRoom(DataFolder folder, long indexBytes) throws IOException {
+    static void requireFits(DataFolder folder, long indexBytes) throws IOException {
         InstalledService service = InstalledService.of(folder).orElse(null);
         Path file =
                 service == null ? null : Path.of(service.systemd() ? "/etc/default" : "/etc/conf.d", service.name());
         long heapBytes = bytes(file == null ? System.getenv(VARIABLE) : assigned(file));
         if (indexBytes > new HeapLimits(heapBytes).loadableIndexBytes()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_SPACE",
                     "Refused: the backup's keys do not fit in the node's heap of " + (heapBytes >> 20)

@@ -6,8 +6,8 @@ import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.AgentLogging;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sysinfo.Finding;
 import io.quorlite.agent.sysinfo.HostChecks;
 import io.quorlite.agent.sysinfo.Port;
@@ -30,14 +30,14 @@ record NodeRun(
      * @param warnings the destination of configuration warnings, or null to suppress them
      */
     ExitCode execute(PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
-        Path directory = settings.dataDirectory(dataDirectory, DataFolder.OF_RUN);
+        Path directory = settings.dataDirectory(dataDirectory, DataFolder.RUN_DEFAULT);
         DataFolder folder = new DataFolder(directory);
         RestoredFolder.finishReplacing(folder);
         folder.requireNotOfEtcd();
         Configuration configuration = settings.load(folder, warnings);
-        AgentLogging.setForm(configuration);
+        AgentLogging.setFormat(configuration);
         if (configuration.isSecured() && !folder.isInitialised()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "No node found in " + directory + ". Create one: node-agent init, or node-agent join <token>");
         }
@@ -73,7 +73,7 @@ record NodeRun(
             }
             Finding finding = HostChecks.port(port);
             if (finding.verdict() == Finding.Verdict.REJECT) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.INTERNAL_ERROR,
                         "PORT",
                         "The node did not start: " + finding.name() + " is " + finding.value() + ".",

@@ -4,13 +4,13 @@ import io.quorlite.agent.config.ConfigFiles;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.pki.IpLiteral;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sysinfo.Finding;
 import io.quorlite.agent.sysinfo.Finding.Verdict;
 import io.quorlite.agent.sysinfo.HostChecks;
@@ -39,7 +39,7 @@ final class NodeSetup {
 
     private final DataFolder folder;
     private final Map<Key, String> settings = new EnumMap<>(Key.class);
-    private String doubt = "";
+    private String addressWarning = "";
 
     private NodeSetup(DataFolder folder) {
         this.folder = folder;
@@ -56,12 +56,12 @@ final class NodeSetup {
         setup.settings.remove(Key.DATA_DIR);
         setup.settings.put(Key.API_VERSION, Configuration.API_VERSION);
         setup.settings.put(Key.TLS_MODE, "auto");
-        setup.settleAddresses();
-        setup.settleName();
+        setup.chooseAddresses();
+        setup.chooseName();
         return setup;
     }
 
-    private void settleAddresses() throws IOException {
+    private void chooseAddresses() throws IOException {
         String advertise = settings.get(Key.ADVERTISE_HOST);
         String host = advertise == null || advertise.isBlank() ? hostAddress() : advertise;
         boolean forwarded = settings.containsKey(Key.LISTEN_PEER); // an explicit listen address implies port forwarding
@@ -72,7 +72,7 @@ final class NodeSetup {
         }
         host = host.replace("[", "").replace("]", "");
         requireAddress(host);
-        doubt = forwarded ? "" : doubt(host);
+        addressWarning = forwarded ? "" : addressWarning(host);
         settings.put(Key.ADVERTISE_HOST, host);
         String listen = listenHost(host);
         settings.putIfAbsent(Key.LISTEN_CLIENT, new PeerAddress(listen, NodeSettings.CLIENT_PORT).toString());
@@ -87,7 +87,7 @@ final class NodeSetup {
     private static void requireAddress(String host) throws IOException {
         boolean name = IpLiteral.parse(host).isEmpty();
         if (name && (host.matches("[0-9.]+") || !isHostName(host))) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "ADVERTISE",
                     "--advertise: '" + host + "' is neither an IP address nor a host name.",
@@ -100,7 +100,7 @@ final class NodeSetup {
      * Returns a warning if the address is not local or does not resolve, otherwise an empty string. It may still be
      * correct, for example behind NAT or before its DNS record exists.
      */
-    private static String doubt(String host) throws IOException {
+    private static String addressWarning(String host) throws IOException {
         String problem;
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
@@ -119,14 +119,14 @@ final class NodeSetup {
 
     /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
     void confirmAddress(AgentCommand command) {
-        if (!doubt.isEmpty()) {
-            Confirmation.warn(command, doubt, "Continue with the advertised address?");
+        if (!addressWarning.isEmpty()) {
+            Confirmation.warn(command, addressWarning, "Continue with the advertised address?");
         }
     }
 
     private static boolean isHostName(String host) {
         try {
-            return !LeafCertificates.normalHost(host).isEmpty();
+            return !LeafCertificates.canonicalHost(host).isEmpty();
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -170,11 +170,11 @@ final class NodeSetup {
         }
     }
 
-    private void settleName() throws IOException {
+    private void chooseName() throws IOException {
         String stored = storedName();
         String given = settings.get(Key.NAME);
         if (stored != null && given != null && !stored.equals(given)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "The data in " + folder.root() + " belongs to a node named " + stored
                             + "; omit --name, or use --name " + stored);
@@ -242,11 +242,11 @@ final class NodeSetup {
     /**
      * Runs the host checks and returns their findings.
      *
-     * @throws Refusal if a check rejects this host
+     * @throws AgentException if a check rejects this host
      */
     List<Finding> checkHost() throws IOException {
         NodeSettings node = node();
-        boolean runs = new Background(folder).process().isPresent(); // a resumed join already holds its ports
+        boolean runs = new BackgroundProcess(folder).process().isPresent(); // a resumed join already holds its ports
         List<Port> ports = runs ? List.of() : ports(node);
         List<Finding> findings = HostChecks.beforeStart(folder.root(), ports).run();
         List<Finding> rejected = findings.stream()
@@ -254,7 +254,7 @@ final class NodeSetup {
                 .toList();
         if (!rejected.isEmpty()) {
             Finding first = rejected.get(0);
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.PREFLIGHT,
                     "PREFLIGHT",
                     "This host failed a preflight check: " + first.name() + " " + first.value()

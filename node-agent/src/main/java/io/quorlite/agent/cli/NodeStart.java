@@ -2,10 +2,10 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.node.Background;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.service.InstalledService;
-import io.quorlite.agent.service.InstalledService.Ended;
+import io.quorlite.agent.service.InstalledService.Exit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeStart {
     /** The interval for polling the init system. Each poll spawns a process. */
-    private static final long SERVICE_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SERVICE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFolder folder;
-    private final Background background;
+    private final BackgroundProcess background;
     private final @Nullable InstalledService service;
     private @Nullable Process process;
-    private long nextLookNanos;
+    private long nextPollNanos;
 
     NodeStart(DataFolder folder) throws IOException {
         this.folder = folder;
-        this.background = new Background(folder);
+        this.background = new BackgroundProcess(folder);
         this.service = InstalledService.of(folder).orElse(null);
     }
 
     /**
      * Checks that this user may start the node. Call it before anything is created or stopped.
      *
-     * @throws Refusal if the node belongs to another account and has no service that runs under that account
+     * @throws AgentException if the node belongs to another account and has no service that runs under that account
      */
     void requireOwner() throws IOException {
         if (service == null) {
@@ -49,7 +49,7 @@ final class NodeStart {
     NodeStart begin() throws IOException, InterruptedException {
         if (service != null) {
             service.start();
-            nextLookNanos = System.nanoTime() + SERVICE_LOOK_NANOS;
+            nextPollNanos = System.nanoTime() + SERVICE_POLL_NANOS;
         } else {
             process = background.start();
         }
@@ -59,7 +59,7 @@ final class NodeStart {
     /**
      * Waits until the node serves requests or, if {@code serving} is false, until its admin API responds.
      *
-     * @throws Refusal if the node exits or takes longer than {@code limit}
+     * @throws AgentException if the node exits or takes longer than {@code limit}
      */
     NodeStatus awaitReady(boolean serving, Duration limit) throws IOException, InterruptedException {
         if (service == null) {
@@ -67,7 +67,7 @@ final class NodeStart {
         }
         String log = service.log();
         return background.awaitReady(
-                () -> ended().map(ended -> Background.ended(ended.exitValue(), ended.words(), log)),
+                () -> ended().map(ended -> BackgroundProcess.startFailure(ended.exitValue(), ended.words(), log)),
                 log,
                 serving,
                 limit,
@@ -75,21 +75,21 @@ final class NodeStart {
     }
 
     /** Returns the node's last log line if it has exited, otherwise empty. */
-    Optional<String> lastWords() throws IOException, InterruptedException {
+    Optional<String> lastLogLine() throws IOException, InterruptedException {
         return ended().map(ended -> ended.words().isEmpty()
                 ? "no log output"
                 : ended.words().get(ended.words().size() - 1));
     }
 
-    private Optional<Ended> ended() throws IOException, InterruptedException {
+    private Optional<Exit> ended() throws IOException, InterruptedException {
         if (process != null) {
-            return process.isAlive() ? Optional.empty() : Optional.of(new Ended(process.exitValue(), log()));
+            return process.isAlive() ? Optional.empty() : Optional.of(new Exit(process.exitValue(), log()));
         }
-        if (service == null || System.nanoTime() < nextLookNanos) {
+        if (service == null || System.nanoTime() < nextPollNanos) {
             return Optional.empty();
         }
-        nextLookNanos = System.nanoTime() + SERVICE_LOOK_NANOS;
-        return service.ended();
+        nextPollNanos = System.nanoTime() + SERVICE_POLL_NANOS;
+        return service.startFailure();
     }
 
     private List<String> log() throws IOException {

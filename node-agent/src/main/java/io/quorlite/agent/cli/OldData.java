@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.JoinTicket;
 import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.directory.DirectoryLock;
 import io.quorlite.files.DurableFile;
 import java.io.IOException;
@@ -38,13 +38,13 @@ final class OldData {
                     && !Files.exists(folder.removedMarker())
                     && folder.clusterId().equals(Optional.of(LeafIdentity.hex(clusterId)));
             if (member) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CONFLICT,
                         "MEMBER",
                         "The node in " + folder.root() + " is already a member of that cluster.",
                         "Start it: node-agent start");
             }
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "DATA_PRESENT",
                     "Refused to join: the data directory contains data of cluster " + cluster(folder)
@@ -57,12 +57,12 @@ final class OldData {
     /**
      * Checks that no node is running on the directory.
      *
-     * @throws Refusal if a node is running, unless it is an unfinished join and {@code reset} is false
+     * @throws AgentException if a node is running, unless it is an unfinished join and {@code reset} is false
      */
     static void requireStopped(DataFolder folder, boolean reset) throws IOException {
-        boolean runs = new Background(folder).process().isPresent();
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
         if (runs && (reset || !isUnfinishedJoin(folder))) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "RUNS",
                     "A node is running in " + folder.root() + ".",
@@ -71,12 +71,12 @@ final class OldData {
     }
 
     /** Returns the directory in which a joining node is prepared while the old node's data is still in place. */
-    static DataFolder besides(DataFolder folder) throws IOException {
-        return besides(folder, ".joining");
+    static DataFolder stagingFolder(DataFolder folder) throws IOException {
+        return stagingFolder(folder, ".joining");
     }
 
     /** Returns a directory on the same disk: a sibling with {@code suffix}, or a subdirectory if the folder cannot be renamed. */
-    static DataFolder besides(DataFolder folder, String suffix) throws IOException {
+    static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
         Path root = folder.root();
         return new DataFolder(
                 InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
@@ -124,16 +124,16 @@ final class OldData {
 
     /** Completes a {@link #replace} that was interrupted between its two renames. */
     static void finishReplacing(DataFolder folder) throws IOException {
-        DataFolder made = besides(folder);
+        DataFolder made = stagingFolder(folder);
         if (Files.notExists(folder.root()) && JoinTicket.read(made).isPresent()) {
             Files.move(made.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
     /** Returns the shell command that moves the old data back. */
-    static String wayBack(DataFolder folder, Path aside) {
-        return "mv " + NodeNamed.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
-                + NodeNamed.quoted(folder.root().toString());
+    static String undoCommand(DataFolder folder, Path aside) {
+        return "mv " + SuggestedCommands.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
+                + SuggestedCommands.quoted(folder.root().toString());
     }
 
     /**
@@ -148,7 +148,7 @@ final class OldData {
         try (DirectoryLock alone = lock(folder)) {
             return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.INTERNAL_ERROR,
                     "NOT_MOVED",
                     folder.root() + " cannot be moved to " + aside + ": " + e.getMessage(),
@@ -178,7 +178,7 @@ final class OldData {
         try {
             return DirectoryLock.take(folder.root());
         } catch (IOException e) {
-            throw new Refusal(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
+            throw new AgentException(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
         }
     }
 

@@ -49,7 +49,7 @@ final class ProgressLines {
      * Reports a step in progress. On a terminal one line is updated in place; otherwise a line is printed every five
      * seconds.
      */
-    void underWay(String phase, String text, long done, long total) {
+    void inProgress(String phase, String text, long done, long total) {
         if (form.isMachine()) {
             if (due()) {
                 Map<String, Object> step = new LinkedHashMap<>();
@@ -61,11 +61,11 @@ final class ProgressLines {
                 out.flush();
             }
         } else if (form != OutputForm.QUIET && interactive) {
-            out.print("\r\u001b[K" + Terminal.underWay() + text);
+            out.print("\r\u001b[K" + Terminal.inProgress() + text);
             out.flush();
             open = true;
         } else if (form != OutputForm.QUIET && due()) {
-            out.println(Terminal.underWay() + text);
+            out.println(Terminal.inProgress() + text);
             out.flush();
         }
     }

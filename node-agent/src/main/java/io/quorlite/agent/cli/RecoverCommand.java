@@ -7,13 +7,13 @@ import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.pki.PkiDirectory;
-import io.quorlite.agent.recover.Comparison;
-import io.quorlite.agent.recover.LogReach;
+import io.quorlite.agent.recover.LogEnd;
+import io.quorlite.agent.recover.ReplicaComparison;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.LogPosition;
 import io.quorlite.datastore.QuorumLoss;
@@ -44,8 +44,8 @@ final class RecoverCommand extends GroupCommand {
     private static final Duration CALL = Duration.ofSeconds(3);
 
     private static LogPosition position(AgentCommand command, Path directory) throws IOException {
-        if (new Background(new DataFolder(directory)).process().isPresent()) {
-            throw new Refusal(
+        if (new BackgroundProcess(new DataFolder(directory)).process().isPresent()) {
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "RUNS",
                     "The node in " + directory + " is still running.",
@@ -71,29 +71,29 @@ final class RecoverCommand extends GroupCommand {
     static final class Inspect extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
-            LogReach replica = LogReach.of(position(this, folder().root()));
+            LogEnd replica = LogEnd.of(position(this, folder().root()));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "Replica", replica);
             } else {
                 out().print(table(List.of(replica)));
             }
             if (QuorumLoss.isKnownWrong(folder().root())) {
-                err().println(doubt(replica)); // on stderr, so it is seen even if stdout is redirected
+                err().println(divergenceWarning(replica)); // on stderr, so it is seen even if stdout is redirected
             }
             return ExitCode.OK;
         }
     }
 
     /** Returns the warning for a replica that is known to have diverged; see {@link QuorumLoss#isKnownWrong}. */
-    private static String doubt(LogReach replica) {
+    private static String divergenceWarning(LogEnd replica) {
         return "The data of " + replica.name()
                 + " has diverged from the majority and has not been repaired yet. Prefer to recover from"
                 + " another node whose Raft log is equally up to date.";
     }
 
-    private static TextTable table(List<LogReach> replicas) {
+    private static TextTable table(List<LogEnd> replicas) {
         TextTable table = new TextTable("NODE", "TERM", "INDEX", "KNOWN COMMITTED", "CLUSTER", "MEMBERS");
-        for (LogReach replica : replicas) {
+        for (LogEnd replica : replicas) {
             table.row(
                     replica.name(),
                     String.valueOf(replica.lastTerm()),
@@ -139,20 +139,20 @@ final class RecoverCommand extends GroupCommand {
         ExitCode execute() throws Exception {
             DataFolder folder = folder();
             LogPosition position = position(this, folder.root());
-            LogReach own = LogReach.of(position);
-            List<LogReach> others = others();
+            LogEnd own = LogEnd.of(position);
+            List<LogEnd> others = others();
             ProgressLines progress = new ProgressLines(this);
-            requireNobodyRuns(folder, position, progress);
-            Comparison.requireBest(own, others);
-            List<LogReach> all = new ArrayList<>(List.of(own));
+            requireOthersStopped(folder, position, progress);
+            ReplicaComparison.requireMostUpToDate(own, others);
+            List<LogEnd> all = new ArrayList<>(List.of(own));
             all.addAll(others);
             progress.say(table(all).toString().stripTrailing());
             if (QuorumLoss.isKnownWrong(folder.root())) {
-                progress.say(doubt(own));
+                progress.say(divergenceWarning(own));
             }
-            progress.say(warning(own, Comparison.unseen(own, others)));
+            progress.say(warning(own, ReplicaComparison.uninspected(own, others)));
             if (!accepted) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.REFUSED_UNSAFE,
                         "NOT_ACCEPTED",
                         "Nothing was changed.",
@@ -165,13 +165,13 @@ final class RecoverCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        private List<LogReach> others() throws IOException {
-            List<LogReach> others = new ArrayList<>();
+        private List<LogEnd> others() throws IOException {
+            List<LogEnd> others = new ArrayList<>();
             for (Path directory : directories) {
-                others.add(LogReach.of(position(this, directory)));
+                others.add(LogEnd.of(position(this, directory)));
             }
             for (Path file : positions) {
-                others.add(Json.read(TextFile.read(file), LogReach.class));
+                others.add(Json.read(TextFile.read(file), LogEnd.class));
             }
             return others;
         }
@@ -180,21 +180,21 @@ final class RecoverCommand extends GroupCommand {
          * Refuses the recovery if another member is running. That member may still have a quorum or a longer log, and
          * both can be checked rather than guessed.
          */
-        private void requireNobodyRuns(DataFolder folder, LogPosition position, ProgressLines progress) {
+        private void requireOthersStopped(DataFolder folder, LogPosition position, ProgressLines progress) {
             for (Member member : position.members()) {
                 if (member.id() != position.memberId()) {
                     NodeStatus status = ask(folder, member);
                     if (status == null) {
                         progress.done(member.name(), "not reachable");
                     } else if (status.ready()) {
-                        throw new Refusal(
+                        throw new AgentException(
                                 ExitCode.REFUSED_UNSAFE,
                                 "CLUSTER_WORKS",
                                 "Refused: " + member.name()
                                         + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
                                 "");
                     } else {
-                        throw new Refusal(
+                        throw new AgentException(
                                 ExitCode.REFUSED_UNSAFE,
                                 "REPLICA_RUNS",
                                 "Refused: " + member.name()
@@ -218,8 +218,8 @@ final class RecoverCommand extends GroupCommand {
             try {
                 return new AdminClient(new Endpoint.Remote(admin), ClientCertificate.node(folder))
                         .get("/v1/node", NodeStatus.class, CALL);
-            } catch (Refusal e) {
-                requireSilent(member, e);
+            } catch (AgentException e) {
+                requireDown(member, e);
                 return null;
             }
         }
@@ -228,9 +228,9 @@ final class RecoverCommand extends GroupCommand {
          * Refuses the recovery unless the member is really down. A member that rejects this node, for example for an
          * expired certificate, is still running.
          */
-        private static void requireSilent(Member member, Refusal answer) {
+        private static void requireDown(Member member, AgentException answer) {
             if (answer.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.REFUSED_UNSAFE,
                         "REPLICA_RUNS",
                         "Refused: a process is listening at the address of " + member.name()
@@ -242,20 +242,20 @@ final class RecoverCommand extends GroupCommand {
             }
         }
 
-        private static String warning(LogReach own, List<String> unseen) {
+        private static String warning(LogEnd own, List<String> unseen) {
             String lost = unseen.isEmpty()
                     ? "All replicas were compared, and none is more up to date than " + own.name() + "."
                     : "Not compared: " + String.join(", ", unseen)
                             + ". Acknowledged writes that exist only on those nodes will be lost.";
             return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex()
-                    + " entries of its Raft log." + unsure(own);
+                    + " entries of its Raft log." + uncommittedNote(own);
         }
 
         /**
          * Returns a note on log entries that are not known to be committed. After a crash, a member's stored commit
          * index lags behind the real one.
          */
-        private static String unsure(LogReach own) {
+        private static String uncommittedNote(LogEnd own) {
             if (own.committedIndex() >= own.lastIndex()) {
                 return "";
             }
@@ -265,7 +265,7 @@ final class RecoverCommand extends GroupCommand {
                     + " committed.";
         }
 
-        private void recover(DataFolder folder, LogReach own, LogPosition position, ProgressLines progress)
+        private void recover(DataFolder folder, LogEnd own, LogPosition position, ProgressLines progress)
                 throws Exception {
             long clusterId = Math.max(1, new SecureRandom().nextLong() >>> 1);
             QuorumLoss.forceNewGroup(folder.root(), clusterId);
@@ -275,7 +275,7 @@ final class RecoverCommand extends GroupCommand {
             List<Member> leftBehind = position.members().stream()
                     .filter(member -> member.id() != position.memberId())
                     .toList();
-            progress.say(toEndTheOldCluster(leftBehind));
+            progress.say(retirementInstructions(leftBehind));
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
@@ -297,7 +297,7 @@ final class RecoverCommand extends GroupCommand {
          * Returns the instructions for retiring the old members. They are printed before the node is started, because a
          * split brain is possible even if the start fails.
          */
-        private static String toEndTheOldCluster(List<Member> leftBehind) {
+        private static String retirementInstructions(List<Member> leftBehind) {
             if (leftBehind.isEmpty()) {
                 return "The old cluster had no other members.";
             }

@@ -2,9 +2,9 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,14 +37,14 @@ final class ResetCommand extends AgentCommand {
                     + folder.root());
             return ExitCode.OK;
         }
-        Background background = new Background(folder);
+        BackgroundProcess background = new BackgroundProcess(folder);
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent() && !force) {
-            requireAlone();
+            requireSingleNode();
         }
         Confirmation.ask(this, "Stop the node in " + folder.root() + " and move its data aside?");
         if (running.isPresent() && !background.stop(running.get(), timeout(STOP), () -> {})) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TIMEOUT,
                     "The node (process " + running.get().pid() + ") did not stop before the timeout.");
         }
@@ -55,19 +55,19 @@ final class ResetCommand extends AgentCommand {
             out().println(aside);
         } else {
             out().println("Moved the node's data to " + aside + ".");
-            out().println("To restore it: " + OldData.wayBack(folder, aside));
-            out().println("To delete it permanently: rm -r " + NodeNamed.quoted(aside.toString()));
+            out().println("To restore it: " + OldData.undoCommand(folder, aside));
+            out().println("To delete it permanently: rm -r " + SuggestedCommands.quoted(aside.toString()));
         }
         return ExitCode.OK;
     }
 
     /** Refuses to reset a member of a larger cluster, because the other members would still count on it. */
-    private void requireAlone() {
+    private void requireSingleNode() {
         ClusterStatus cluster;
         try {
-            cluster = Connection.local(this).get("/v1/status", ClusterStatus.class, CALL);
-        } catch (Refusal e) {
-            throw new Refusal(
+            cluster = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
+        } catch (AgentException e) {
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
                     "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage()
@@ -75,7 +75,7 @@ final class ResetCommand extends AgentCommand {
                     "");
         }
         if (cluster.members().size() > 1) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
                     "Refused: this node is one of " + cluster.members().size()

@@ -4,11 +4,11 @@ import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.admin.RestoreRoute;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.node.Peers;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
@@ -109,7 +109,7 @@ final class RestoreCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         if (bumpRevision != null && bumpRevision < 1) {
-            throw new Refusal(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
+            throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
         }
         try (DecryptedFile opened = DecryptedFile.of(file, passphraseFile)) {
             decrypted = opened;
@@ -127,7 +127,7 @@ final class RestoreCommand extends AgentCommand {
             return restoreRunning(folder);
         }
         folder.requireAccess();
-        if (new Background(folder).process().isPresent()) {
+        if (new BackgroundProcess(folder).process().isPresent()) {
             return restoreRunning(folder);
         }
         if (!dryRun) {
@@ -140,11 +140,11 @@ final class RestoreCommand extends AgentCommand {
             facts = BackupFile.facts(decrypted.file());
             contents = StoreContents.of(decrypted.file());
         } catch (DamagedBackupException e) {
-            throw BackupCommand.damaged(file, e);
+            throw BackupCommand.corrupt(file, e);
         } catch (StorageException e) {
-            throw BackupCommand.damaged(file, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
+            throw BackupCommand.corrupt(file, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
-        NodeHeap.requireRoom(folder, facts.indexBytes());
+        NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         long seen = oldRevision(folder);
         List<Member> others = others(folder);
@@ -155,7 +155,7 @@ final class RestoreCommand extends AgentCommand {
         }
         ProgressLines progress = new ProgressLines(this);
         if (verified != null) {
-            foretell(progress, revision, verified, restored, others, changes);
+            printDryRun(progress, revision, verified, restored, others, changes);
             return ExitCode.OK;
         }
         changes.forEach(progress::say);
@@ -206,7 +206,7 @@ final class RestoreCommand extends AgentCommand {
         Map<Key, String> given = options.given(this);
         given.remove(Key.DATA_DIR);
         if (folder.isInitialised() && !given.isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "A restore cannot change the settings of the node in " + folder.root() + ": omit "
                             + given.keySet().iterator().next().option()
@@ -252,7 +252,7 @@ final class RestoreCommand extends AgentCommand {
     private void requireStopped(List<Member> others) {
         for (Member other : others) {
             if (RecoverCommand.listens(other.peerAddress())) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.REFUSED_UNSAFE,
                         "CLUSTER_RUNS",
                         "Refused: " + other.name() + " at "
@@ -273,11 +273,11 @@ final class RestoreCommand extends AgentCommand {
             progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
             return aside;
         } catch (DamagedBackupException e) {
-            throw BackupCommand.damaged(file, e);
+            throw BackupCommand.corrupt(file, e);
         }
     }
 
-    private void foretell(
+    private void printDryRun(
             ProgressLines progress,
             long revision,
             VerifiedFile backup,
@@ -318,7 +318,7 @@ final class RestoreCommand extends AgentCommand {
         progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
         if (aside != null) {
             progress.say("To return to the old data: node-agent stop" + global.forThisNode()
-                    + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.wayBack(folder, aside));
+                    + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.undoCommand(folder, aside));
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

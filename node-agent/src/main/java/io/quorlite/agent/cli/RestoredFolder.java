@@ -45,7 +45,7 @@ final class RestoredFolder {
     static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
 
-        DataFolder made = replaces ? besides(folder) : folder;
+        DataFolder made = replaces ? stagingFolder(folder) : folder;
         if (folder.isInitialised()) {
             return new RestoredFolder(folder, made, null);
         }
@@ -54,8 +54,8 @@ final class RestoredFolder {
         return new RestoredFolder(folder, made, setup);
     }
 
-    private static DataFolder besides(DataFolder folder) throws IOException {
-        return OldData.besides(folder, ".restoring");
+    private static DataFolder stagingFolder(DataFolder folder) throws IOException {
+        return OldData.stagingFolder(folder, ".restoring");
     }
 
     /**
@@ -64,7 +64,7 @@ final class RestoredFolder {
      */
     static void finishReplacing(DataFolder folder) throws IOException {
         OldData.finishInPlace(folder);
-        DataFolder made = besides(folder);
+        DataFolder made = stagingFolder(folder);
         if (Files.notExists(folder.root())
                 && made.isInitialised()
                 && made.clusterId().isPresent()) {
@@ -111,7 +111,7 @@ final class RestoredFolder {
                 setup.write();
             }
             if (replacesData()) {
-                giveToOwner();
+                copyOwnership();
             }
             Path aside = replacesData() ? OldData.replace(folder, made) : null;
             done = true;
@@ -140,7 +140,7 @@ final class RestoredFolder {
     /**
      * Gives the new files the old directory's owner and group, because root may be restoring a service account's node.
      */
-    private void giveToOwner() throws IOException {
+    private void copyOwnership() throws IOException {
         PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
         if (old.owner().equals(Files.getOwner(made.root()))) {
             return;

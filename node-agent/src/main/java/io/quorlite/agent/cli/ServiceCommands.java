@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.service.InstalledService.InitSystem;
 import io.quorlite.agent.service.ServiceFile;
@@ -54,7 +54,7 @@ final class ServiceCommands {
             DataFolder folder = folder();
             InitSystem kind = initSystem == null ? InstalledService.initSystem() : initSystem;
             if (kind == InitSystem.NONE) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "NO_INIT_SYSTEM",
                         "This host runs neither systemd nor OpenRC.",
@@ -66,7 +66,7 @@ final class ServiceCommands {
             ServiceFile file = kind == InitSystem.SYSTEMD
                     ? ServiceFile.systemd(folder, started, account(folder))
                     : ServiceFile.openRc(folder, started, account(folder));
-            started.passing(folder)
+            started.volatilePath(folder)
                     .ifPresent(
                             path -> err().println(
                                             "Note: " + path
@@ -101,13 +101,13 @@ final class ServiceCommands {
 
         private void install(ServiceFile file) throws Exception {
             if (!System.getProperty("user.name").equals("root")) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "Installing a service requires root. To preview the service file, add --dry-run.");
             }
             requireAccount(account(folder()));
             if (Files.exists(file.path()) && !ServiceFile.isOf(folder(), Files.readString(file.path()))) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CONFLICT,
                         "SERVICE",
                         file.path() + " already exists and belongs to another data directory.",
@@ -125,8 +125,8 @@ final class ServiceCommands {
         private static void requireAccount(String account) throws Exception {
             try {
                 InstalledService.run(List.of("id", "-u", account));
-            } catch (Refusal e) {
-                throw new Refusal(
+            } catch (AgentException e) {
+                throw new AgentException(
                         ExitCode.USAGE,
                         "NO_ACCOUNT",
                         "Cannot run the service as user " + account + ": the user does not exist.",

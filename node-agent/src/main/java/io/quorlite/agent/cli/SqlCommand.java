@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sql.Database;
 import io.quorlite.agent.sql.Mode;
-import io.quorlite.agent.sql.Settings;
 import io.quorlite.agent.sql.Shell;
+import io.quorlite.agent.sql.ShellSettings;
 import io.quorlite.agent.sql.TerminalPrompt;
 import io.quorlite.agent.tables.KeySource;
 import io.quorlite.agent.tables.KeyTables;
@@ -97,14 +97,14 @@ final class SqlCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         if (revision < 0) {
-            throw new Refusal(ExitCode.USAGE, "--revision: must not be negative, but is " + revision);
+            throw new AgentException(ExitCode.USAGE, "--revision: must not be negative, but is " + revision);
         }
         try (Database database = database()) {
-            Shell shell = new Shell(database, out(), settings(), this::isUnread);
+            Shell shell = new Shell(database, out(), settings(), this::isOutputClosed);
             if (command != null) {
                 shell.run(command);
             } else if (Terminal.isInteractive()) {
-                converse(shell);
+                runInteractive(shell);
             } else {
                 shell.run(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             }
@@ -115,17 +115,17 @@ final class SqlCommand extends AgentCommand {
     private Database database() throws IOException, SQLException {
         String chosen = chosen();
         if (kv == (chosen != null)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NO_DATABASE",
                     "Specify either a database name, or --kv for the key space.",
-                    kv ? "" : known());
+                    kv ? "" : knownDatabasesHint());
         }
         if (chosen == null) {
             return KeyTables.open(keys(), revision, new CopyProgress(new ProgressLines(global.output, err())));
         }
         if (backup != null || stopped || revision != 0 || !prefix.isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "--backup, --stopped, --revision and --prefix require --kv");
+            throw new AgentException(ExitCode.USAGE, "--backup, --stopped, --revision and --prefix require --kv");
         }
         return ClusterDatabase.open(this, chosen, create);
     }
@@ -137,7 +137,8 @@ final class SqlCommand extends AgentCommand {
     private @Nullable String chosen() {
         boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--database");
         if (typed && name != null) {
-            throw new Refusal(ExitCode.USAGE, "Specify only one database, not both " + name + " and " + database);
+            throw new AgentException(
+                    ExitCode.USAGE, "Specify only one database, not both " + name + " and " + database);
         }
         return name != null || kv && !typed ? name : database;
     }
@@ -146,19 +147,19 @@ final class SqlCommand extends AgentCommand {
      * Returns the arguments that open a database in a suggested command. A name that equals a subcommand needs
      * {@code --database}.
      */
-    static String opening(AgentCommand command, String name) {
+    static String openArguments(AgentCommand command, String name) {
         CommandSpec own = command.spec;
         CommandSpec sql = own.userObject() instanceof SqlCommand ? own : own.parent();
         return (sql.subcommands().containsKey(name) ? "--database " : "") + name;
     }
 
-    private String known() {
+    private String knownDatabasesHint() {
         try {
             List<String> names = ClusterDatabase.names(this);
             return names.isEmpty()
                     ? "No SQL database exists yet. To create one: node-agent sql --create NAME" + global.forThisNode()
                     : "Existing databases: " + String.join(", ", names);
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             return ""; // the node is unreachable
         }
     }
@@ -166,21 +167,21 @@ final class SqlCommand extends AgentCommand {
     private KeySource keys() throws IOException {
         if (backup != null) {
             if (stopped) {
-                throw new Refusal(ExitCode.USAGE, "--backup and --stopped cannot be used together");
+                throw new AgentException(ExitCode.USAGE, "--backup and --stopped cannot be used together");
             }
-            return KeysSource.ofBackup(backup, passphraseFile, prefix);
+            return KeySources.ofBackup(backup, passphraseFile, prefix);
         }
-        return stopped ? KeysSource.ofDirectory(this, prefix) : KeysSource.ofNode(this, prefix);
+        return stopped ? KeySources.ofDirectory(this, prefix) : KeySources.ofNode(this, prefix);
     }
 
-    private void converse(Shell shell) throws IOException {
+    private void runInteractive(Shell shell) throws IOException {
         out().println((kv ? "The keys are in the tables kv and history. " : "")
                 + "'.help' lists commands, Ctrl-D exits.");
         out().flush();
         String chosen = chosen();
         String shown = chosen == null ? "kv" : chosen;
         try (TerminalPrompt prompt = TerminalPrompt.open(shell, shown, historyFile(System.getenv()))) {
-            shell.converse(prompt);
+            shell.runInteractive(prompt);
         }
     }
 
@@ -191,21 +192,21 @@ final class SqlCommand extends AgentCommand {
         return directory.resolve("node-agent").resolve("sql_history");
     }
 
-    private Settings settings() {
+    private ShellSettings settings() {
         Mode chosen = mode != null
                 ? mode
                 : switch (global.output) {
                     case JSON -> Mode.JSON;
                     case QUIET -> Mode.CSV;
                     case YAML ->
-                        throw new Refusal(
+                        throw new AgentException(
                                 ExitCode.USAGE,
                                 "sql does not support YAML output; use --mode table, csv, json or line");
                     default -> Mode.TABLE;
                 };
         boolean headers = global.output != OutputForm.QUIET;
         return Terminal.isInteractive()
-                ? Settings.forTerminal(chosen, Terminal.hasSymbols()).withHeaders(headers)
-                : Settings.forPipe(chosen, headers).onTerminal(Terminal.hasOutput());
+                ? ShellSettings.forTerminal(chosen, Terminal.hasSymbols()).withHeaders(headers)
+                : ShellSettings.forPipe(chosen, headers).onTerminal(Terminal.isOutputTerminal());
     }
 }

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
                 + " has no leader.")
 final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
-    private static final long WAIT_LOOK_MILLIS = 100;
+    private static final long WAIT_POLL_MILLIS = 100;
     private static final long WATCH_MILLIS = 2_000;
     /** How long to wait for a leader election. It allows for several rounds, because votes may split. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
@@ -45,7 +45,7 @@ final class StatusCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        AdminClient client = Connection.open(this);
+        AdminClient client = AdminClients.open(this);
         if (wait != null) {
             awaitLevel(client, wait);
         }
@@ -61,12 +61,12 @@ final class StatusCommand extends AgentCommand {
             }
             try {
                 last = show(client.get("/v1/status", ClusterStatus.class, CALL));
-            } catch (Refusal e) {
+            } catch (AgentException e) {
                 last = e.exitCode();
                 out().println(e.text()); // keep watching: the node may come back
             }
             long leftMillis = limit.minusNanos(System.nanoTime() - startNanos).toMillis();
-            if (isUnread() || leftMillis <= 0) {
+            if (isOutputClosed() || leftMillis <= 0) {
                 return last;
             }
             TimeUnit.MILLISECONDS.sleep(Math.min(WATCH_MILLIS, leftMillis));
@@ -87,7 +87,7 @@ final class StatusCommand extends AgentCommand {
             if (!electing || System.nanoTime() - startNanos > limitNanos) {
                 return status;
             }
-            TimeUnit.MILLISECONDS.sleep(WAIT_LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(WAIT_POLL_MILLIS);
         }
     }
 
@@ -105,12 +105,12 @@ final class StatusCommand extends AgentCommand {
                 last = level == Wait.READY
                         ? "the node is not serving requests yet"
                         : "the cluster is not highly available yet";
-            } catch (Refusal e) {
+            } catch (AgentException e) {
                 last = String.valueOf(e.getMessage());
             }
-            TimeUnit.MILLISECONDS.sleep(WAIT_LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(WAIT_POLL_MILLIS);
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.TIMEOUT,
                 "TIMEOUT",
                 "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after "
@@ -129,7 +129,7 @@ final class StatusCommand extends AgentCommand {
             out().println(status.degraded() != null ? "degraded" : status.ha() ? "ha" : "ok");
         } else {
             String text = StatusTable.of(status, global.output == OutputForm.WIDE, Instant.now(), Colours.of(global));
-            out().print(NodeNamed.in(text, global, false));
+            out().print(SuggestedCommands.withNodeOptions(text, global, false));
         }
         if (status.degraded() == null) {
             return ExitCode.OK;

@@ -3,9 +3,9 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.DatabaseSummary;
 import io.quorlite.agent.admin.MemberStatus;
-import io.quorlite.agent.admin.SqlRoom;
+import io.quorlite.agent.admin.SqlQuotaUsage;
 import io.quorlite.agent.backup.BackupStatus;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,8 +46,8 @@ final class StatusTable {
     /** Renders the summary on one line if it fits, otherwise on two. */
     private static String headline(ClusterStatus status, Colours colours) {
         String first = "CLUSTER " + shortId(status.clusterId()) + "   ";
-        String second = "revision " + status.revision() + "   db " + Sizes.words(status.dbSizeBytes()) + " of "
-                + Sizes.words(status.quotaBytes())
+        String second = "revision " + status.revision() + "   db " + Sizes.format(status.dbSizeBytes()) + " of "
+                + Sizes.format(status.quotaBytes())
                 + lastBackup(status.backup());
         String alarms = status.alarms().isEmpty() ? "" : "ALARM " + String.join(", ", status.alarms());
         int width = first.length()
@@ -76,11 +76,11 @@ final class StatusTable {
         if (status.ha()) {
             return colours.green("HA yes") + ", tolerates " + tolerance + (tolerance == 1 ? " failure" : " failures");
         }
-        return colours.yellow("HA no") + " (" + whyNot(status) + ")";
+        return colours.yellow("HA no") + " (" + whyNotHighlyAvailable(status) + ")";
     }
 
     /** Explains why the cluster is not highly available. Two voters, for example, tolerate no failure. */
-    static String whyNot(ClusterStatus status) {
+    static String whyNotHighlyAvailable(ClusterStatus status) {
         ClusterStatus.Quorum quorum = status.quorum();
         int voters = quorum.voters();
         if (status.members().size() == 1) {
@@ -104,8 +104,8 @@ final class StatusTable {
         return voters + (voters == 1 ? " voter tolerates" : " voters tolerate") + " 0 failures";
     }
 
-    /** Returns the advice on how to reach high availability, to print after {@link #whyNot}. */
-    static String wayToAvailability(ClusterStatus status, Path dataDirectory) {
+    /** Returns the advice on how to reach high availability, to print after {@link #whyNotHighlyAvailable}. */
+    static String availabilityAdvice(ClusterStatus status, Path dataDirectory) {
         boolean tooFew = status.quorum().voters() < 3
                 && status.quorum().healthy() == status.quorum().voters();
         return tooFew ? "Add one more node." : "See: node-agent status --data-dir " + dataDirectory;
@@ -136,7 +136,7 @@ final class StatusTable {
                     + (member.leader() ? " (leader)" : "")
                     + (Boolean.TRUE.equals(member.draining()) ? " (draining)" : "");
             String lag = orUnknown(member.lagEntries());
-            String database = member.dbSizeBytes() == null ? "?" : Sizes.words(member.dbSizeBytes());
+            String database = member.dbSizeBytes() == null ? "?" : Sizes.format(member.dbSizeBytes());
             String certificate = certificate(member, now);
             String version = orUnknown(member.version());
             if (wide) {
@@ -173,7 +173,8 @@ final class StatusTable {
      * Renders the table of SQL databases. If there are many, lists only the unhealthy ones and a total. If there is a
      * quota, the total includes it.
      */
-    private static String databases(@Nullable List<DatabaseSummary> databases, @Nullable SqlRoom room, boolean wide) {
+    private static String databases(
+            @Nullable List<DatabaseSummary> databases, @Nullable SqlQuotaUsage room, boolean wide) {
         if (databases == null) {
             return "";
         }
@@ -183,7 +184,7 @@ final class StatusTable {
             if (all || !database.isHealthy()) {
                 table.row(
                         database.name(),
-                        Sizes.words(database.sizeBytes()),
+                        Sizes.format(database.sizeBytes()),
                         String.valueOf(database.lagEntries()),
                         database.state() + (database.isHealthy() ? "" : ": " + database.message()));
             }
@@ -191,13 +192,13 @@ final class StatusTable {
         if (room != null) {
             table.row(
                     databases.size() + " total",
-                    Sizes.words(room.usedBytes()) + " of " + Sizes.words(room.quotaBytes()),
+                    Sizes.format(room.usedBytes()) + " of " + Sizes.format(room.quotaBytes()),
                     "",
                     "");
         } else if (!all) {
             long bytes =
                     databases.stream().mapToLong(DatabaseSummary::sizeBytes).sum();
-            table.row(databases.size() + " total", Sizes.words(bytes), "", "");
+            table.row(databases.size() + " total", Sizes.format(bytes), "", "");
         }
         return "\n" + table;
     }
@@ -207,7 +208,7 @@ final class StatusTable {
         return member.state()
                 + (down == null
                         ? ""
-                        : " " + Durations.words(Duration.ofMillis(down)).replace(" ", ""));
+                        : " " + DurationText.format(Duration.ofMillis(down)).replace(" ", ""));
     }
 
     private static String orUnknown(@Nullable Object value) {
@@ -219,6 +220,6 @@ final class StatusTable {
             return member.adminAddress() == null && member.isHealthy() ? "-" : "?";
         }
         Duration left = Duration.between(now, Instant.parse(member.certNotAfter()));
-        return left.isNegative() ? "expired" : Durations.words(left);
+        return left.isNegative() ? "expired" : DurationText.format(left);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.sysinfo.Finding;
@@ -28,7 +28,7 @@ final class SysinfoCommand extends AgentCommand {
     ExitCode execute() throws Exception {
         DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
         NodeSettings node = NodeSettings.of(options.load(this, folder), folder.root(), "", "");
-        boolean runs = new Background(folder).process().isPresent();
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
         List<Port> ports = runs ? List.of() : NodeSetup.ports(node);
         List<Finding> findings = new HostChecks(folder.root(), ports, force).run();
         FindingLines.show(this, "HostReport", findings);

@@ -19,7 +19,7 @@ final class Terminal {
      * Returns whether standard output is a terminal, even if input is redirected. The launcher reports this in a system
      * property.
      */
-    static boolean hasOutput() {
+    static boolean isOutputTerminal() {
         return System.console() != null || "true".equals(System.getProperty("node.agent.terminal"));
     }
 
@@ -40,7 +40,7 @@ final class Terminal {
         return hasSymbols() ? "✔ " : "ok ";
     }
 
-    static String underWay() {
+    static String inProgress() {
         return hasSymbols() ? "◐ " : ".. ";
     }
 }

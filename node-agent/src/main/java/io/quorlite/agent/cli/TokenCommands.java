@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.admin.CreateTokenRequest;
 import io.quorlite.agent.admin.TokenReply;
-import io.quorlite.agent.admin.TokenWish;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.refusal.ExitCode;
@@ -56,13 +56,13 @@ final class TokenCommands {
         ExitCode execute() {
             Long ttlSeconds = ttl == null
                     ? null
-                    : (Long) Durations.parse("--ttl", ttl, "s").toSeconds();
+                    : (Long) DurationText.parse("--ttl", ttl, "s").toSeconds();
             TokenReply token = Json.read(
-                    Connection.open(this)
+                    AdminClients.open(this)
                             .call(
                                     "POST",
                                     "/v1/tokens",
-                                    new TokenWish(ttlSeconds, uses, role, name, description),
+                                    new CreateTokenRequest(ttlSeconds, uses, role, name, description),
                                     timeout(LIMIT)),
                     TokenReply.class);
             if (global.output.isMachine()) {
@@ -77,8 +77,8 @@ final class TokenCommands {
 
         private void show(TokenReply token) {
             String times = token.uses() == 1 ? "once" : token.uses() + " times";
-            out().println("Run this on the new node (valid " + Durations.words(Duration.ofSeconds(token.ttlSeconds()))
-                    + ", " + times + "):");
+            out().println("Run this on the new node (valid "
+                    + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + times + "):");
             out().println();
             out().println("    node-agent join " + token.token());
             out().println();
@@ -118,7 +118,7 @@ final class TokenCommands {
     static final class ListTokens extends AgentCommand {
         @Override
         ExitCode execute() {
-            ShownTokens all = Connection.open(this).get("/v1/tokens", ShownTokens.class, timeout(LIMIT));
+            ShownTokens all = AdminClients.open(this).get("/v1/tokens", ShownTokens.class, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.machine(out(), global.output, "TokenList", all);
                 return ExitCode.OK;
@@ -184,7 +184,7 @@ final class TokenCommands {
 
         @Override
         ExitCode execute() {
-            String reply = Connection.open(this).call("DELETE", "/v1/tokens/" + id, null, timeout(LIMIT));
+            String reply = AdminClients.open(this).call("DELETE", "/v1/tokens/" + id, null, timeout(LIMIT));
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "TokenRevocation", reply);
             } else if (global.output != OutputForm.QUIET) {

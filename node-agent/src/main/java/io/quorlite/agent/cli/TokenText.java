@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.MalformedTokenException;
 
@@ -11,16 +11,16 @@ final class TokenText {
      * Characters that are removed because no token contains them: plain and typographic quotes, angle brackets, and
      * invisible characters.
      */
-    private static final String AROUND =
+    private static final String PASTE_ARTIFACTS =
             "[\"'`<>\\u2018-\\u201f\\u00ab\\u00bb\\u200b-\\u200f\\u2060\\u00a0\\u00ad\\ufeff]";
 
     private TokenText() {}
 
     static JoinToken parse(String text) {
         try {
-            return JoinToken.parse(text.replaceAll(AROUND, ""));
+            return JoinToken.parse(text.replaceAll(PASTE_ARTIFACTS, ""));
         } catch (MalformedTokenException e) {
-            throw new Refusal(ExitCode.TOKEN, "TOKEN_MALFORMED", String.valueOf(e.getMessage()), "");
+            throw new AgentException(ExitCode.TOKEN, "TOKEN_MALFORMED", String.valueOf(e.getMessage()), "");
         }
     }
 }

@@ -31,7 +31,7 @@ final class UiCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        AdminClient client = Connection.open(this);
+        AdminClient client = AdminClients.open(this);
         String name = client.get("/v1/node", NodeStatus.class, CALL).name();
         try (PageServer page = PageServer.start(port, path -> client.call("GET", path, null, CALL))) {
             if (global.output.isMachine()) {

@@ -38,7 +38,7 @@ final class UpgradeCheckCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         DataFolder folder = UpgradeCommand.local(this);
-        AdminClient client = Connection.local(this);
+        AdminClient client = AdminClients.local(this);
         List<Finding> findings = UpgradeCheck.findings(
                 client.get("/v1/status", ClusterStatus.class, timeout(CALL)), host(folder, client));
         FindingLines.show(this, "UpgradeReport", findings);

@@ -6,18 +6,18 @@ import io.quorlite.agent.admin.MemberStatus;
 import io.quorlite.agent.admin.UpgradeRoute;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
-import io.quorlite.agent.upgrade.Change;
 import io.quorlite.agent.upgrade.ChangeFile;
 import io.quorlite.agent.upgrade.NodeUpgrade;
-import io.quorlite.agent.upgrade.Progress;
-import io.quorlite.agent.upgrade.Standing;
+import io.quorlite.agent.upgrade.UpgradeListener;
+import io.quorlite.agent.upgrade.UpgradeState;
+import io.quorlite.agent.upgrade.UpgradeStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,24 +47,25 @@ final class UpgradeCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        Optional<Change> change = global.endpoint == null ? new ChangeFile(folder()).read() : Optional.empty();
-        if (change.isPresent() && change.get().isUnderWay()) {
-            throw new Refusal(
+        Optional<UpgradeState> change = global.endpoint == null ? new ChangeFile(folder()).read() : Optional.empty();
+        if (change.isPresent() && change.get().isInProgress()) {
+            throw new AgentException(
                     ExitCode.DEGRADED,
                     "INTERRUPTED",
                     "This node's switch from version " + change.get().from().version() + " to "
                             + change.get().to().version() + " was interrupted or is still in progress.",
                     "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
         }
-        show(this, Connection.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
+        show(this, AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
         return ExitCode.OK;
     }
 
-    private static void show(AgentCommand command, ClusterStatus status, @Nullable Change last) {
-        Standing standing = Standing.of(status, Version.current());
+    private static void show(AgentCommand command, ClusterStatus status, @Nullable UpgradeState last) {
+        UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
         GlobalOptions global = command.global;
         String next = standing.next().isEmpty() ? "" : "node-agent " + standing.next();
-        Change.Failure failure = last == null || last.step() != Change.Step.TAKEN_BACK ? null : last.failure();
+        UpgradeState.Failure failure =
+                last == null || last.step() != UpgradeState.Step.TAKEN_BACK ? null : last.failure();
         if (global.output.isMachine()) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("state", standing.state());
@@ -89,14 +90,14 @@ final class UpgradeCommand extends AgentCommand {
         command.out().println(next(standing, global));
     }
 
-    private static String next(Standing standing, GlobalOptions global) {
+    private static String next(UpgradeStatus standing, GlobalOptions global) {
         return standing.next().isEmpty()
                 ? standing.text()
-                : NodeNamed.in(standing.text() + " " + suggestion(standing), global, false);
+                : SuggestedCommands.withNodeOptions(standing.text() + " " + suggestion(standing), global, false);
     }
 
     /** Returns the next command. {@code upgrade run} is meant for the nodes that are not upgraded yet. */
-    private static String suggestion(Standing standing) {
+    private static String suggestion(UpgradeStatus standing) {
         return standing.next().equals("upgrade run")
                 ? Suggestion.on("each of them", standing.next())
                 : "node-agent " + standing.next();
@@ -117,7 +118,7 @@ final class UpgradeCommand extends AgentCommand {
     }
 
     /** The base class of the commands that switch the local node to another binary. */
-    abstract static class Changing extends AgentCommand {
+    abstract static class BinarySwitchCommand extends AgentCommand {
         private static final Duration START_MAX = Duration.ofMinutes(5);
         private static final Duration TURN_MAX = Duration.ofMinutes(30);
 
@@ -135,18 +136,19 @@ final class UpgradeCommand extends AgentCommand {
         ExitCode execute() throws Exception {
             DataFolder folder = local(this);
             ProgressLines lines = new ProgressLines(this);
-            Progress progress = new Progress() {
+            UpgradeListener progress = new UpgradeListener() {
                 @Override
                 public void done(String label, String text) {
                     lines.done(label, text);
                 }
 
                 @Override
-                public void underWay(String text) {
-                    lines.underWay("upgrade", text, 0, 0);
+                public void inProgress(String text) {
+                    lines.inProgress("upgrade", text, 0, 0);
                 }
             };
-            Duration start = startTimeout == null ? START_MAX : Durations.parse("--start-timeout", startTimeout, "s");
+            Duration start =
+                    startTimeout == null ? START_MAX : DurationText.parse("--start-timeout", startTimeout, "s");
             NodeUpgrade.Done done = change(new NodeUpgrade(folder, progress, timeout(TURN_MAX), start));
             lines.result("NodeUpgrade", done);
             lines.say(done.node() + " runs version " + done.to() + (done.changed() ? "." : " already."));
@@ -159,13 +161,13 @@ final class UpgradeCommand extends AgentCommand {
         /** Shows the members' versions on a best-effort basis, because the local change has already succeeded. */
         private void showCluster(NodeUpgrade.Done done) {
             try {
-                ClusterStatus status = Connection.local(this).get("/v1/status", ClusterStatus.class, CALL);
+                ClusterStatus status = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
                 out().print(versions(status));
-                Standing standing = Standing.of(status, Version.current());
+                UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
                 if (!standing.next().isEmpty() && done.to().equals(Version.current())) {
                     out().println(next(standing, global));
                 }
-            } catch (Refusal refusal) {
+            } catch (AgentException refusal) {
                 out().println("To see the other nodes' versions: node-agent upgrade");
             }
         }
@@ -173,7 +175,7 @@ final class UpgradeCommand extends AgentCommand {
 
     static DataFolder local(AgentCommand command) {
         if (command.global.endpoint != null) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "--endpoint cannot be used here: run this command on the node's own host, with the binary"
                             + " that the node should run");
@@ -190,7 +192,7 @@ final class UpgradeCommand extends AgentCommand {
                         + " run on all hosts at once: the nodes restart one at a time, the leader last.",
                 "If the node does not become ready with this binary, the previous binary is started again."
             })
-    static final class Run extends Changing {
+    static final class Run extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
             if (folder().isInitialised()) { // validate the configuration before stopping the node
@@ -205,10 +207,10 @@ final class UpgradeCommand extends AgentCommand {
             name = "rollback",
             description = "Rolls the local node back to the binary from before the upgrade, keeping the current"
                     + " data. Possible only before 'upgrade finalize'.")
-    static final class Rollback extends Changing {
+    static final class Rollback extends BinarySwitchCommand {
         @Override
         NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
-            return node.goBack();
+            return node.rollBack();
         }
     }
 
@@ -221,17 +223,17 @@ final class UpgradeCommand extends AgentCommand {
 
         @Override
         ExitCode execute() {
-            AdminClient client = Connection.open(this);
+            AdminClient client = AdminClients.open(this);
             ClusterStatus status = client.get("/v1/status", ClusterStatus.class, timeout(LIMIT));
-            Standing standing = Standing.of(status, Version.current());
-            if (standing.state() == Standing.State.UNDER_WAY) {
-                throw new Refusal(
+            UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
+            if (standing.state() == UpgradeStatus.State.UNDER_WAY) {
+                throw new AgentException(
                         ExitCode.VERSION_SKEW,
                         "NOT_ALL_UPGRADED",
                         "Nothing was changed. " + standing.text() + " " + suggestion(standing),
                         "");
             }
-            if (standing.state() == Standing.State.TO_FINALIZE) {
+            if (standing.state() == UpgradeStatus.State.TO_FINALIZE) {
                 Confirmation.ask(
                         this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
             }

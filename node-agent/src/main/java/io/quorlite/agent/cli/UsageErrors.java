@@ -2,8 +2,8 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.config.EtcdSettings;
 import io.quorlite.agent.config.Spelling;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +62,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             "docs");
 
     /** Command names from other tools, with their equivalents here. */
-    private static final Map<String, String> ELSEWHERE = Map.ofEntries(
+    private static final Map<String, String> FOREIGN_NAMES = Map.ofEntries(
             Map.entry("nodes", "members"),
             Map.entry("node", "members"),
             Map.entry("list", "members"),
@@ -78,7 +78,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             Map.entry("snapshot", "backup create"),
             Map.entry("support", "inspect"));
 
-    private static final Set<String> DARING_OPTIONS = Set.of("--force", "--reset", "--yes", "--i-accept-data-loss");
+    private static final Set<String> DANGEROUS_OPTIONS = Set.of("--force", "--reset", "--yes", "--i-accept-data-loss");
 
     @Override
     public int handleParseException(ParameterException failure, String[] arguments) {
@@ -97,7 +97,8 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             hint = EtcdSettings.counterpart(word).orElse(hint);
         }
         if (asksForJson(arguments)) {
-            parser.getErr().println(ErrorJson.of(new Refusal(ExitCode.USAGE, ExitCode.USAGE.name(), message, hint)));
+            parser.getErr()
+                    .println(ErrorJson.of(new AgentException(ExitCode.USAGE, ExitCode.USAGE.name(), message, hint)));
         } else {
             parser.getErr().println(message);
             if (hint.isEmpty()) {
@@ -112,7 +113,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
 
     private static Optional<String> command(String word, CommandSpec spec) {
         String typed = word.toLowerCase(Locale.ROOT);
-        String elsewhere = spec.parent() == null ? ELSEWHERE.get(typed) : null;
+        String elsewhere = spec.parent() == null ? FOREIGN_NAMES.get(typed) : null;
         Optional<String> nearest = elsewhere != null
                 ? Optional.of(elsewhere)
                 : spec.subcommands().keySet().stream()
@@ -124,7 +125,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
 
     private static Optional<String> option(UnmatchedArgumentException unmatched) {
         List<String> known = unmatched.getSuggestions().stream()
-                .filter(option -> !DARING_OPTIONS.contains(option))
+                .filter(option -> !DANGEROUS_OPTIONS.contains(option))
                 .toList();
         return known.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", known));
     }

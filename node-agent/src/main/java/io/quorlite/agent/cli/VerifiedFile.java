@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EtcdSnapshot;
@@ -23,14 +23,16 @@ record VerifiedFile(
     /**
      * Verifies a file.
      *
-     * @throws Refusal if the file is corrupt, or is neither a backup nor an etcd snapshot
+     * @throws AgentException if the file is corrupt, or is neither a backup nor an etcd snapshot
      */
     static VerifiedFile of(Path file) throws IOException {
         BackupCommand.requireFile(file);
         try {
-            return EtcdSnapshot.isOne(file) ? of(file, EtcdSnapshot.verify(file)) : of(file, BackupFile.verify(file));
+            return EtcdSnapshot.isEtcdSnapshot(file)
+                    ? of(file, EtcdSnapshot.verify(file))
+                    : of(file, BackupFile.verify(file));
         } catch (DamagedBackupException e) {
-            throw BackupCommand.damaged(file, e);
+            throw BackupCommand.corrupt(file, e);
         }
     }
 

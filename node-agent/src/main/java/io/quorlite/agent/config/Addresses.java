@@ -1,7 +1,7 @@
 package io.quorlite.agent.config;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,7 +16,7 @@ public final class Addresses {
     public static PeerAddress parse(String option, String text) {
         String bare = text.startsWith("http://") ? text.substring("http://".length()) : text;
         if (bare.startsWith("https://")) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     option + " " + text
                             + ": https:// is not supported here. A node that was not initialised serves only plaintext,"
@@ -25,7 +25,7 @@ public final class Addresses {
         try {
             return PeerAddress.parse(bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, option + ": " + e.getMessage());
+            throw new AgentException(ExitCode.USAGE, option + ": " + e.getMessage());
         }
     }
 
@@ -37,7 +37,7 @@ public final class Addresses {
         try {
             for (InetAddress resolved : InetAddress.getAllByName(address.host())) {
                 if (!resolved.isLoopbackAddress()) {
-                    throw new Refusal(
+                    throw new AgentException(
                             ExitCode.REFUSED_UNSAFE,
                             "Refused: " + option + " " + address
                                     + " is not a loopback address, and without TLS anyone on that network could read and change"
@@ -45,7 +45,7 @@ public final class Addresses {
                 }
             }
         } catch (UnknownHostException e) {
-            throw new Refusal(ExitCode.USAGE, option + ": cannot resolve host '" + address.host() + "'");
+            throw new AgentException(ExitCode.USAGE, option + ": cannot resolve host '" + address.host() + "'");
         }
     }
 
@@ -55,7 +55,7 @@ public final class Addresses {
         for (String item : text.split(",", -1)) {
             int equals = item.indexOf('=');
             if (equals <= 0) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "--initial-cluster: '" + item + "' is not name=host:port (for example n1=127.0.0.11:2380)");
             }
@@ -64,7 +64,7 @@ public final class Addresses {
                     parse("--initial-cluster", item.substring(equals + 1).trim()));
             for (NamedPeer other : peers) {
                 if (other.name().equals(peer.name()) || other.address().equals(peer.address())) {
-                    throw new Refusal(
+                    throw new AgentException(
                             ExitCode.USAGE,
                             "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address()
                                     + "' have the same name or the same address; both must be unique");

@@ -1,8 +1,8 @@
 package io.quorlite.agent.config;
 
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ public final class ConfigFiles {
             document = new Load(LoadSettings.builder().setLabel(file.toString()).build())
                     .loadFromString(BLANKS.matcher(TextFile.read(file)).replaceAll(" "));
         } catch (YamlEngineException e) {
-            throw new Refusal(ExitCode.USAGE, file + " is not valid YAML: " + e.getMessage());
+            throw new AgentException(ExitCode.USAGE, file + " is not valid YAML: " + e.getMessage());
         } catch (IOException e) {
             throw unreadable(file, e);
         }
@@ -68,7 +68,8 @@ public final class ConfigFiles {
         if (document instanceof Map<?, ?> map) {
             flatten(file, "", map, values);
         } else if (document != null) {
-            throw new Refusal(ExitCode.USAGE, file + " must be a YAML mapping of keys to values, such as 'name: n1'");
+            throw new AgentException(
+                    ExitCode.USAGE, file + " must be a YAML mapping of keys to values, such as 'name: n1'");
         }
         return values;
     }
@@ -99,7 +100,7 @@ public final class ConfigFiles {
         }
     }
 
-    private static Refusal unknown(String where, String path) {
+    private static AgentException unknown(String where, String path) {
         String nearest = Arrays.stream(Key.values())
                 .map(Key::path)
                 .min(Comparator.comparingInt(known -> Spelling.distance(known, path)))
@@ -107,7 +108,7 @@ public final class ConfigFiles {
         String suggestion = Spelling.isNear(path, nearest)
                 ? "; did you mean '" + nearest + "'?"
                 : "; see: node-agent config default";
-        return new Refusal(
+        return new AgentException(
                 ExitCode.USAGE,
                 "CONFIG_KEY_UNKNOWN",
                 where + ": unknown key '" + path + "'"
@@ -137,7 +138,7 @@ public final class ConfigFiles {
     /**
      * Returns the key with the given path.
      *
-     * @throws Refusal if there is none; the message suggests the closest key
+     * @throws AgentException if there is none; the message suggests the closest key
      */
     public static Key key(String path) {
         return Key.ofPath(path).orElseThrow(() -> unknown("config set", path));
@@ -190,7 +191,7 @@ public final class ConfigFiles {
         return text.matches("\\d{1,9}") ? (Object) Integer.valueOf(text) : text;
     }
 
-    private static Refusal unreadable(Path file, IOException e) {
-        return new Refusal(ExitCode.USAGE, "cannot read " + file + ": " + Diagnosis.describe(e));
+    private static AgentException unreadable(Path file, IOException e) {
+        return new AgentException(ExitCode.USAGE, "cannot read " + file + ": " + ErrorTranslator.describe(e));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.config;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ public final class Configuration {
      * @param options the settings from the command line
      * @param file the configuration file, which need not exist; its drop-ins are in the sibling directory
      *     {@code config.d}
-     * @throws Refusal if a file is unreadable or has an unknown key
+     * @throws AgentException if a file is unreadable or has an unknown key
      */
     public static Configuration load(Map<Key, String> options, Map<String, String> environment, Path file) {
         EnumMap<Key, Setting> settings = new EnumMap<>(Key.class);
@@ -54,7 +54,7 @@ public final class Configuration {
 
     private void requireApiVersion() {
         if (!text(Key.API_VERSION).equalsIgnoreCase(API_VERSION)) {
-            throw wrong(Key.API_VERSION, "must be '" + API_VERSION + "', not '" + text(Key.API_VERSION) + "'");
+            throw invalid(Key.API_VERSION, "must be '" + API_VERSION + "', not '" + text(Key.API_VERSION) + "'");
         }
     }
 
@@ -83,14 +83,14 @@ public final class Configuration {
      * Returns the element of {@code choices} that the setting equals, ignoring case.
      *
      * @param choices at least two values, in lower case
-     * @throws Refusal if the setting has another value
+     * @throws AgentException if the setting has another value
      */
     public String choice(Key key, String... choices) {
         String value = text(key).strip().toLowerCase(Locale.ROOT);
         List<String> known = List.of(choices);
         if (!known.contains(value)) {
             int last = choices.length - 1;
-            throw wrong(
+            throw invalid(
                     key,
                     "must be " + String.join(", ", known.subList(0, last)) + " or " + choices[last] + ", not '"
                             + text(key) + "'");
@@ -101,7 +101,7 @@ public final class Configuration {
     /**
      * Returns the log level in lower case.
      *
-     * @throws Refusal if the level is unknown
+     * @throws AgentException if the level is unknown
      */
     public String logLevel() {
         return choice(Key.LOG_LEVEL, "error", "warn", "info", "debug", "trace");
@@ -110,7 +110,7 @@ public final class Configuration {
     /**
      * Returns whether the log format is JSON.
      *
-     * @throws Refusal if the format is neither {@code text} nor {@code json}
+     * @throws AgentException if the format is neither {@code text} nor {@code json}
      */
     public boolean isLogStructured() {
         return choice(Key.LOG_FORMAT, "text", "json").equals("json");
@@ -119,7 +119,7 @@ public final class Configuration {
     /**
      * Returns whether the node uses TLS.
      *
-     * @throws Refusal if the TLS mode is unknown
+     * @throws AgentException if the TLS mode is unknown
      */
     public boolean isSecured() {
         return choice(Key.TLS_MODE, "auto", "none").equals("auto");
@@ -128,17 +128,17 @@ public final class Configuration {
     /**
      * Returns the setting as an integer.
      *
-     * @throws Refusal if it is not an integer or is less than {@code least}
+     * @throws AgentException if it is not an integer or is less than {@code least}
      */
     public long number(Key key, long least) {
         long number;
         try {
             number = Long.parseLong(text(key).strip());
         } catch (NumberFormatException e) {
-            throw wrong(key, "'" + text(key) + "' is not an integer");
+            throw invalid(key, "'" + text(key) + "' is not an integer");
         }
         if (number < least) {
-            throw wrong(
+            throw invalid(
                     key,
                     least == 0
                             ? "must not be negative, but is " + number
@@ -148,7 +148,7 @@ public final class Configuration {
     }
 
     public Duration duration(Key key) {
-        return Durations.parse(where(key), text(key), "ms");
+        return DurationText.parse(where(key), text(key), "ms");
     }
 
     public long size(Key key) {
@@ -164,7 +164,7 @@ public final class Configuration {
         return origin.isEmpty() || origin.equals("default") ? key.path() : origin + ": " + key.path();
     }
 
-    public Refusal wrong(Key key, String problem) {
-        return new Refusal(ExitCode.USAGE, where(key) + ": " + problem);
+    public AgentException invalid(Key key, String problem) {
+        return new AgentException(ExitCode.USAGE, where(key) + ": " + problem);
     }
 }

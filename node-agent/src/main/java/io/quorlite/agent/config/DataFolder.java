@@ -1,7 +1,7 @@
 package io.quorlite.agent.config;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ public record DataFolder(Path root) {
     private static final int SOCKET_PATH_BYTES_MAX = 107;
 
     /** The directory of {@code run} if none is named, relative to the working directory. */
-    public static final Path OF_RUN = Path.of("data");
+    public static final Path RUN_DEFAULT = Path.of("data");
 
     public DataFolder {
         root = root.toAbsolutePath().normalize();
@@ -57,11 +57,11 @@ public record DataFolder(Path root) {
 
     /**
      * Returns the directory of a command that addresses an existing node and names none. If the default directory has no node, and this
-     * user's {@code run} is serving from {@link #OF_RUN}, the command means that node.
+     * user's {@code run} is serving from {@link #RUN_DEFAULT}, the command means that node.
      */
     public static DataFolder ofExistingNode(Map<String, String> environment) {
         boolean named = !environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank();
-        return named ? byDefault(environment) : ofExistingNode(byDefault(environment), OF_RUN);
+        return named ? byDefault(environment) : ofExistingNode(byDefault(environment), RUN_DEFAULT);
     }
 
     static DataFolder ofExistingNode(DataFolder standard, Path ofRun) {
@@ -81,14 +81,14 @@ public record DataFolder(Path root) {
     /**
      * Checks that this is not an etcd data directory.
      *
-     * @throws Refusal if the directory has etcd's data and none of Quorlite, so that a node would start empty there
+     * @throws AgentException if the directory has etcd's data and none of Quorlite, so that a node would start empty there
      */
     public void requireNotOfEtcd() {
         boolean ofEtcd = Stream.of(root.resolve("member"), root)
                 .anyMatch(member -> Files.exists(member.resolve("snap/db"))
                         || (Files.isDirectory(member.resolve("wal")) && Files.isDirectory(member.resolve("snap"))));
         if (ofEtcd && !hasData()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "ETCD_DATA",
                     root + " is an etcd data directory, which Quorlite cannot open: the node would start empty.",
@@ -148,7 +148,7 @@ public record DataFolder(Path root) {
      * Checks that this user can access the directory. Call it before inspecting the node, because inaccessible files
      * appear not to exist.
      *
-     * @throws Refusal if access is denied
+     * @throws AgentException if access is denied
      */
     public void requireAccess() {
         for (Path path : List.of(root, run())) {
@@ -160,14 +160,14 @@ public record DataFolder(Path root) {
     }
 
     /** Returns the error for a node's file or socket that this user cannot access. */
-    public static Refusal noAccess(Path path) {
+    public static AgentException noAccess(Path path) {
         String owner;
         try {
             owner = " belongs to " + Files.getOwner(path) + ", but";
         } catch (IOException e) {
             owner = " belongs to another user;";
         }
-        return new Refusal(
+        return new AgentException(
                 ExitCode.UNREACHABLE,
                 "PERMISSION_DENIED",
                 "Permission denied: " + path + owner + " this command runs as " + System.getProperty("user.name") + ".",
@@ -197,15 +197,15 @@ public record DataFolder(Path root) {
                 .findFirst();
     }
 
-    /** Returns a socket's path: in the data directory if the path is short enough, otherwise in {@link #shortRun}. */
+    /** Returns a socket's path: in the data directory if the path is short enough, otherwise in {@link #fallbackSocketDirectory}. */
     private Path socket(String name) {
         Path path = run().resolve(name);
         if (path.toString().getBytes(StandardCharsets.UTF_8).length <= SOCKET_PATH_BYTES_MAX) {
             return path;
         }
-        Path brief = shortRun().resolve(name);
+        Path brief = fallbackSocketDirectory().resolve(name);
         if (brief.toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "the Unix socket path exceeds the limit of " + SOCKET_PATH_BYTES_MAX
                             + " bytes, and so does the fallback path " + brief + ". Use a shorter --data-dir.");
@@ -214,13 +214,13 @@ public record DataFolder(Path root) {
     }
 
     /** Returns the fallback directory for sockets, which is derived from a hash of the data directory's path. */
-    public Path shortRun() {
+    public Path fallbackSocketDirectory() {
         return Path.of(System.getProperty("java.io.tmpdir"), "node-agent-" + digest());
     }
 
     /** Returns the fallback directory for sockets, which the caller must make private, or null if it is not needed. */
-    public @Nullable Path shortRunIfNeeded() {
-        return adminSocket().startsWith(run()) ? null : shortRun();
+    public @Nullable Path fallbackSocketDirectoryIfNeeded() {
+        return adminSocket().startsWith(run()) ? null : fallbackSocketDirectory();
     }
 
     private String digest() {

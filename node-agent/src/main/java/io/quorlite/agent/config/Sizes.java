@@ -1,7 +1,7 @@
 package io.quorlite.agent.config;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -19,12 +19,12 @@ public final class Sizes {
     public static long parse(String option, String text) {
         Matcher matcher = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
         if (!matcher.matches()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, option + ": '" + text + "' is not a size such as 8GiB, 512MiB or 1048576");
         }
         String letter = matcher.group(2) == null ? "" : matcher.group(2);
         if ("B".equals(matcher.group(3))) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     option + ": '" + text + "' is ambiguous (powers of 1000 or of 1024); use " + matcher.group(1)
                             + letter + "iB for powers of 1024, or a number of bytes");
@@ -32,13 +32,13 @@ public final class Sizes {
         int shift = 10 * "KMGT".indexOf(letter) + (letter.isEmpty() ? 0 : 10);
         BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(1L << shift));
         if (bytes.compareTo(BigDecimal.ONE) < 0 || bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-            throw new Refusal(ExitCode.USAGE, option + ": '" + text + "' is out of range");
+            throw new AgentException(ExitCode.USAGE, option + ": '" + text + "' is out of range");
         }
         return bytes.longValue();
     }
 
     /** Formats a size in decimal units, such as {@code 1.2 GB}, {@code 412 MB} or {@code 16 kB}. */
-    public static String words(long bytes) {
+    public static String format(long bytes) {
         String[] units = {"B", "kB", "MB", "GB", "TB"};
         double size = bytes;
         int unit = 0;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.config;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -25,21 +25,21 @@ public final class TextFile {
     /**
      * Reads a text file.
      *
-     * @throws Refusal if the file is missing, too large, or not in a supported encoding
+     * @throws AgentException if the file is missing, too large, or not in a supported encoding
      */
     public static String read(Path file) throws IOException {
         if (!Files.exists(file) && Files.notExists(file)) {
-            throw new Refusal(ExitCode.USAGE, "file " + file + " does not exist");
+            throw new AgentException(ExitCode.USAGE, "file " + file + " does not exist");
         }
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
-                        file + " is too large: " + Sizes.words(Files.size(file)) + "; the limit is 1 MiB");
+                        file + " is too large: " + Sizes.format(Files.size(file)) + "; the limit is 1 MiB");
             }
             return decode(file.toString(), Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
-            throw new Refusal(ExitCode.USAGE, "file " + file + " does not exist");
+            throw new AgentException(ExitCode.USAGE, "file " + file + " does not exist");
         }
     }
 
@@ -77,11 +77,11 @@ public final class TextFile {
         return StandardCharsets.UTF_8;
     }
 
-    private static Refusal undecodable(String source, Charset charset, byte[] bytes, int at) {
+    private static AgentException undecodable(String source, Charset charset, byte[] bytes, int at) {
         String before = new String(bytes, 0, at, charset);
         int line = 1 + (int) before.lines().count() - (before.isEmpty() || before.endsWith("\n") ? 0 : 1);
         String rest = new String(bytes, at, Math.min(20, bytes.length - at), StandardCharsets.ISO_8859_1);
-        return new Refusal(
+        return new AgentException(
                 ExitCode.USAGE,
                 "ENCODING",
                 source + ", line " + line + ": the text starting at '"

@@ -8,4 +8,4 @@ package io.quorlite.agent.copy;
  * @param tooLarge the keys that exceed the target's size limit, with their sizes
  * @param indexBytes the heap that the keys' index needs in a Quorlite member
  */
-public record Contents(long revision, long keys, long bytes, long leased, Names tooLarge, long indexBytes) {}
+public record Contents(long revision, long keys, long bytes, long leased, KeySample tooLarge, long indexBytes) {}

@@ -1,37 +1,37 @@
 package io.quorlite.agent.copy;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.history.IndexSize;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies all keys from a source to a target in three steps: {@link #look}, {@link #copy}, {@link #compare}. Each step
+ * Copies all keys from a source to a target in three steps: {@link #scan}, {@link #copy}, {@link #compare}. Each step
  * is a single pass that holds one page of keys per store in memory, and reports the number of keys processed to a
  * progress callback. After an interruption, running the steps again resumes the copy and writes only the differences.
  * Not thread-safe.
  */
 public final class Copier {
     private final Source source;
-    private final Target target;
+    private final CopyTarget target;
     private long copiedRevision;
     private @Nullable CopyReceipt receipt;
 
-    public Copier(Source source, Target target) {
+    public Copier(Source source, CopyTarget target) {
         this.source = source;
         this.target = target;
     }
 
     /** Scans the source and returns a summary of what would be copied. Changes nothing. */
-    public Contents look(LongConsumer progress) {
-        try (Entries entries = new WantedEntries(source.entries())) {
+    public Contents scan(LongConsumer progress) {
+        try (EntryCursor entries = new FilteredEntries(source.entries())) {
             long keys = 0;
             long bytes = 0;
             long leased = 0;
             long keyBytes = 0;
-            Names tooLarge = new Names();
+            KeySample tooLarge = new KeySample();
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 keys++;
                 bytes += entry.bytes();
@@ -56,19 +56,19 @@ public final class Copier {
      * Makes the target's keys equal to the source's current keys.
      *
      * @return the number of keys written, or deleted because the source no longer has them
-     * @throws Refusal if the target is not empty, or another client writes to it
+     * @throws AgentException if the target is not empty, or another client writes to it
      */
     public long copy(LongConsumer progress) {
         target.begin();
-        try (Entries wanted = new WantedEntries(source.entries());
-                Entries present = target.entries()) {
+        try (EntryCursor wanted = new FilteredEntries(source.entries());
+                EntryCursor present = target.entries()) {
             copiedRevision = wanted.revision();
-            Pairs pairs = new Pairs(wanted, present);
+            MergeCursor pairs = new MergeCursor(wanted, present);
             long seen = 0;
             long written = 0;
             while (pairs.next()) {
-                written += settle(pairs.inSource(), pairs.inTarget()) ? 1 : 0;
-                target.flushOld();
+                written += syncKey(pairs.inSource(), pairs.inTarget()) ? 1 : 0;
+                target.flushIfStale();
                 progress.accept(++seen);
             }
             target.flush();
@@ -76,12 +76,12 @@ public final class Copier {
         }
     }
 
-    private boolean settle(@Nullable Entry wanted, @Nullable Entry present) {
-        if (wanted != null && present != null && wanted.isAs(present)) {
+    private boolean syncKey(@Nullable Entry wanted, @Nullable Entry present) {
+        if (wanted != null && present != null && wanted.hasSameContent(present)) {
             return false;
         }
         if (present != null && !target.wrote(present)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "WRITTEN_TO",
                     "Another client wrote key " + present.name() + " to " + target.name()
@@ -107,12 +107,12 @@ public final class Copier {
      * Reads both stores again and compares them. Keys that changed at the source after the copy are reported separately
      * from mismatches, because repeating the copy transfers them.
      */
-    public Comparison compare(LongConsumer progress) {
-        try (Entries wanted = new WantedEntries(source.entries());
-                Entries present = target.entries()) {
-            Pairs pairs = new Pairs(wanted, present);
-            Names changed = new Names();
-            Names wrong = new Names();
+    public KeyComparison compare(LongConsumer progress) {
+        try (EntryCursor wanted = new FilteredEntries(source.entries());
+                EntryCursor present = target.entries()) {
+            MergeCursor pairs = new MergeCursor(wanted, present);
+            KeySample changed = new KeySample();
+            KeySample wrong = new KeySample();
             long equal = 0;
             long expired = 0;
             boolean allOwn = true;
@@ -124,7 +124,7 @@ public final class Copier {
                 if (there != null) {
                     digest.add(there);
                 }
-                if (here != null && there != null && here.isAs(there) && livesAsLong(here)) {
+                if (here != null && there != null && here.hasSameContent(there) && hasSufficientTtl(here)) {
                     equal++;
                 } else if (hasExpired(here, there)) {
                     expired++;
@@ -143,7 +143,7 @@ public final class Copier {
                     target.confirmThrough(present.revision());
                 }
             }
-            return new Comparison(wanted.revision(), equal, expired, changed, wrong);
+            return new KeyComparison(wanted.revision(), equal, expired, changed, wrong);
         }
     }
 
@@ -156,7 +156,7 @@ public final class Copier {
      * Returns whether the key's lease, if any, has at least the source's TTL in the target. The TTL may be longer,
      * because a target may enforce a minimum.
      */
-    private boolean livesAsLong(Entry entry) {
+    private boolean hasSufficientTtl(Entry entry) {
         return !entry.isLeased() || target.ttlSeconds(entry.lease()) >= source.ttlSeconds(entry.lease());
     }
 
@@ -167,10 +167,10 @@ public final class Copier {
     private boolean hasExpired(@Nullable Entry here, @Nullable Entry there) {
         if (here == null) {
             Entry copied = Objects.requireNonNull(there);
-            return copied.isLeased() && source.hasEnded(copied.lease());
+            return copied.isLeased() && source.mayHaveExpired(copied.lease());
         }
         // If the key was written after the copy, its lease did not expire in the target: it was never granted there.
-        return here.isLeased() && here.revision() <= copiedRevision && target.hasEnded(here.lease());
+        return here.isLeased() && here.revision() <= copiedRevision && target.hasExpired(here.lease());
     }
 
     /**

@@ -19,7 +19,7 @@ record Entry(ByteString key, ByteString value, long lease, long revision) {
     }
 
     /** Returns whether both entries have the same value and lease. Revisions are ignored. */
-    boolean isAs(Entry other) {
+    boolean hasSameContent(Entry other) {
         return value.equals(other.value) && lease == other.lease;
     }
 

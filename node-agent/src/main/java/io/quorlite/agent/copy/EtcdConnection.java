@@ -14,8 +14,8 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.stub.MetadataUtils;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.etcd.proto.rpc.AuthGrpc;
 import io.quorlite.etcd.proto.rpc.AuthenticateRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
@@ -41,7 +41,7 @@ public final class EtcdConnection implements AutoCloseable {
     private static final String PLAIN = "http://";
 
     /** The maximum response size, large enough for several values of the maximum size. */
-    private static final int ANSWER_BYTES_MAX = 32 << 20;
+    private static final int RESPONSE_BYTES_MAX = 32 << 20;
 
     /**
      * A single zero byte. As a range end it means "no upper limit"; appended to a key it gives the next possible key.
@@ -53,7 +53,7 @@ public final class EtcdConnection implements AutoCloseable {
     private static final long FIRST_CALL_SECONDS = 10;
     private static final long CALL_SECONDS = 60;
     /** How long calls are retried while the store is unreachable or has no leader. */
-    private static final long ABSENCE_SECONDS = 30;
+    private static final long RETRY_TIMEOUT_SECONDS = 30;
 
     private static final long PAUSE_MILLIS = 200;
 
@@ -79,8 +79,8 @@ public final class EtcdConnection implements AutoCloseable {
                     .status(StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
             close();
-            Refusal refusal = new FailedCall(address, e).refusal();
-            throw new Refusal(
+            AgentException refusal = new FailedCall(address, e).toException();
+            throw new AgentException(
                     refusal.exitCode(),
                     refusal.code(),
                     String.valueOf(refusal.getMessage()),
@@ -140,15 +140,15 @@ public final class EtcdConnection implements AutoCloseable {
      * Connects, logs in if a user is given, and requests the server's status.
      *
      * @param address {@code https://host:port}, {@code http://host:port} or {@code unix:///path}
-     * @throws Refusal if the endpoint is unreachable or does not respond like etcd
+     * @throws AgentException if the endpoint is unreachable or does not respond like etcd
      */
-    public static EtcdConnection open(String address, ClientFiles files) {
+    public static EtcdConnection open(String address, ClientCredentials files) {
         if (address.startsWith(UNIX)) {
             return unix(address, files.login());
         }
         boolean secure = address.startsWith(SECURE);
         if (!secure && !address.startsWith(PLAIN)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "'" + address
                             + "' is not a valid etcd endpoint: use https://host:2379, http://host:2379 or unix:///path");
@@ -158,7 +158,7 @@ public final class EtcdConnection implements AutoCloseable {
             peer = PeerAddress.parse(
                     address.substring((secure ? SECURE : PLAIN).length()).replaceAll("/$", ""));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ExitCode.USAGE, address + ": " + e.getMessage());
+            throw new AgentException(ExitCode.USAGE, address + ": " + e.getMessage());
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peer.host(), peer.port());
         if (secure) {
@@ -167,13 +167,13 @@ public final class EtcdConnection implements AutoCloseable {
             builder.usePlaintext();
         }
         return new EtcdConnection(
-                address, builder.maxInboundMessageSize(ANSWER_BYTES_MAX).build(), null, files.login());
+                address, builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).build(), null, files.login());
     }
 
     private static EtcdConnection unix(String address, @Nullable EtcdLogin login) {
         File socket = new File(address.substring(UNIX.length()).replaceFirst("^//", ""));
         if (!socket.exists()) {
-            throw new Refusal(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
+            throw new AgentException(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
         }
         @SuppressWarnings("deprecation") // its successor changed twice across Netty's 4.x line
         EventLoopGroup loop = new EpollEventLoopGroup(1);
@@ -183,7 +183,7 @@ public final class EtcdConnection implements AutoCloseable {
                         .channelType(EpollDomainSocketChannel.class)
                         .eventLoopGroup(loop)
                         .usePlaintext()
-                        .maxInboundMessageSize(ANSWER_BYTES_MAX)
+                        .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                         .build(),
                 loop,
                 login);
@@ -231,14 +231,14 @@ public final class EtcdConnection implements AutoCloseable {
         return answer.getGrantedTTL();
     }
 
-    boolean hasEnded(long lease) {
+    boolean hasExpired(long lease) {
         return timeToLive(lease).getTTL() <= 0;
     }
 
     private LeaseTimeToLiveResponse timeToLive(long lease) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-        return patiently(() -> leases().leaseTimeToLive(request));
+        return withRetries(() -> leases().leaseTimeToLive(request));
     }
 
     /** Returns a request builder for the keys in {@code range}. */
@@ -255,17 +255,17 @@ public final class EtcdConnection implements AutoCloseable {
     /**
      * Runs an idempotent call, retrying for up to 30 seconds while the store is unavailable.
      *
-     * @throws Refusal if the error is not transient or the retries time out
+     * @throws AgentException if the error is not transient or the retries time out
      */
-    public <T> T patiently(Supplier<T> call) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ABSENCE_SECONDS);
+    public <T> T withRetries(Supplier<T> call) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
         while (true) {
             try {
                 return withFreshToken(call);
             } catch (StatusRuntimeException e) {
                 FailedCall failed = new FailedCall(address, e);
-                if (!failed.isPassing() || System.nanoTime() > deadlineNanos) {
-                    throw failed.refusal();
+                if (!failed.isTransient() || System.nanoTime() > deadlineNanos) {
+                    throw failed.toException();
                 }
                 pause();
             }
@@ -277,7 +277,7 @@ public final class EtcdConnection implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(ExitCode.INTERRUPTED, "interrupted");
+            throw new AgentException(ExitCode.INTERRUPTED, "interrupted");
         }
     }
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.copy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.etcd.proto.kv.KeyValue;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reads keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}. Uses only request
  * options that kine supports.
  */
-final class EtcdEntries implements Entries {
+final class EtcdEntries implements EntryCursor {
     private static final long PAGE_BYTES = 4 << 20;
     /**
      * The page size that kube-apiserver uses. The limit is needed because later values may be larger than earlier ones.
@@ -63,7 +63,7 @@ final class EtcdEntries implements Entries {
      * @return the store's revision in the response header
      */
     private long fetch(long atRevision) {
-        RangeResponse answer = etcd.patiently(() -> range(atRevision));
+        RangeResponse answer = etcd.withRetries(() -> range(atRevision));
         more = answer.getMore();
         long bytes = 1;
         for (KeyValue found : answer.getKvsList()) {
@@ -75,7 +75,8 @@ final class EtcdEntries implements Entries {
         }
         limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * answer.getKvsCount() / bytes));
         if (page.isEmpty() && more) {
-            throw new Refusal(ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
+            throw new AgentException(
+                    ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
         return answer.getHeader().getRevision();
     }

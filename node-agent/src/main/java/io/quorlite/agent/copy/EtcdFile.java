@@ -2,8 +2,8 @@ package io.quorlite.agent.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EtcdReader;
 import io.quorlite.lease.Lease;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * operating system removes however this process exits.
  */
 final class EtcdFile implements Source {
-    private static final String WITHOUT_NAME = "jdbc:sqlite:";
+    private static final String TEMP_DATABASE_URL = "jdbc:sqlite:";
 
     private final Path file;
     private final Bytes prefix;
@@ -37,9 +37,9 @@ final class EtcdFile implements Source {
         this.file = file;
         this.prefix = prefix;
         try {
-            this.sorted = DriverManager.getConnection(WITHOUT_NAME);
+            this.sorted = DriverManager.getConnection(TEMP_DATABASE_URL);
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
@@ -61,12 +61,12 @@ final class EtcdFile implements Source {
                 });
             }
         } catch (DamagedBackupException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION, "DAMAGED_SNAPSHOT", file + " cannot be used: " + e.getMessage() + ".", "");
         } catch (IOException e) {
-            throw new Refusal(ExitCode.INTERNAL_ERROR, file + " cannot be read: " + e.getMessage());
+            throw new AgentException(ExitCode.INTERNAL_ERROR, file + " cannot be read: " + e.getMessage());
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
@@ -76,7 +76,7 @@ final class EtcdFile implements Source {
             insert.setLong(2, lease.ttlSeconds());
             insert.executeUpdate();
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
@@ -91,12 +91,12 @@ final class EtcdFile implements Source {
             }
             change.executeUpdate();
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
-    private Refusal noRoom(SQLException e) {
-        return new Refusal(
+    private AgentException sortFailure(SQLException e) {
+        return new AgentException(
                 ExitCode.NO_SPACE,
                 "NO_ROOM",
                 "Cannot sort the keys of " + file + ": " + e.getMessage() + ". Nothing was copied.",
@@ -112,17 +112,17 @@ final class EtcdFile implements Source {
     /**
      * Returns the keys in order. The first call reads and sorts the file.
      *
-     * @throws Refusal if the file is corrupt, or there is not enough disk space to sort it
+     * @throws AgentException if the file is corrupt, or there is not enough disk space to sort it
      */
     @Override
-    public Entries entries() {
+    public EntryCursor entries() {
         if (revision == 0) {
             revision = sort();
         }
         try {
             return new Rows(sorted.createStatement());
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
@@ -134,13 +134,13 @@ final class EtcdFile implements Source {
                 return row.next() ? row.getLong(1) : 0;
             }
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
     /** Returns false: leases in a snapshot file never expire. */
     @Override
-    public boolean hasEnded(long lease) {
+    public boolean mayHaveExpired(long lease) {
         return false;
     }
 
@@ -149,11 +149,11 @@ final class EtcdFile implements Source {
         try {
             sorted.close();
         } catch (SQLException e) {
-            throw noRoom(e);
+            throw sortFailure(e);
         }
     }
 
-    private final class Rows implements Entries {
+    private final class Rows implements EntryCursor {
         private final Statement statement;
         private final ResultSet rows;
 
@@ -176,7 +176,7 @@ final class EtcdFile implements Source {
                         ? new Entry(bytes(rows.getBytes(1)), bytes(rows.getBytes(2)), rows.getLong(3), rows.getLong(4))
                         : null;
             } catch (SQLException e) {
-                throw noRoom(e);
+                throw sortFailure(e);
             }
         }
 
@@ -190,7 +190,7 @@ final class EtcdFile implements Source {
             try {
                 statement.close();
             } catch (SQLException e) {
-                throw noRoom(e);
+                throw sortFailure(e);
             }
         }
     }

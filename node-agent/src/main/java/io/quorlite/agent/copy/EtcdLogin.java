@@ -1,8 +1,8 @@
 package io.quorlite.agent.copy;
 
 import io.quorlite.agent.config.TextFile;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public record EtcdLogin(String user, String password) {
                     user, TextFile.read(passwordFile).lines().findFirst().orElse(""));
         }
         if (user == null || !user.contains(":")) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "Give " + option + "user NAME with " + option + "password-file FILE, or " + option
                             + "user NAME:PASSWORD");

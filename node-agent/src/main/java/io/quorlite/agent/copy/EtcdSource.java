@@ -28,7 +28,7 @@ public final class EtcdSource implements Source {
     }
 
     @Override
-    public Entries entries() {
+    public EntryCursor entries() {
         return new EtcdEntries(etcd, range);
     }
 
@@ -42,8 +42,8 @@ public final class EtcdSource implements Source {
      * queried about a lease.
      */
     @Override
-    public boolean hasEnded(long lease) {
-        return etcd.isKine() || etcd.hasEnded(lease);
+    public boolean mayHaveExpired(long lease) {
+        return etcd.isKine() || etcd.hasExpired(lease);
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.quorlite.agent.copy;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 /** Classifies the gRPC error of a failed etcd call. */
 record FailedCall(String address, StatusRuntimeException error) {
     /** Returns whether the error is transient (server unreachable or no leader), so that a retry may succeed. */
-    boolean isPassing() {
-        return error.getStatus().getCode() == Status.Code.UNAVAILABLE && !isOfTls();
+    boolean isTransient() {
+        return error.getStatus().getCode() == Status.Code.UNAVAILABLE && !isTlsError();
     }
 
-    private boolean isOfTls() {
+    private boolean isTlsError() {
         return Stream.iterate(error.getCause(), Objects::nonNull, Throwable::getCause)
                 .anyMatch(SSLException.class::isInstance);
     }
 
     /** Converts the error to a user-facing exception with an exit code and a hint. */
-    Refusal refusal() {
-        String words = words();
+    AgentException toException() {
+        String words = errorText();
         if (words.equals("etcdserver: user name is empty") || words.startsWith("etcdserver: authentication failed")) {
-            return new Refusal(
+            return new AgentException(
                     ExitCode.TOKEN,
                     "NOT_ALLOWED",
                     address + " requires a valid user and password: " + words,
@@ -34,33 +34,34 @@ record FailedCall(String address, StatusRuntimeException error) {
         }
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE ->
-                isOfTls()
-                        ? new Refusal(
+                isTlsError()
+                        ? new AgentException(
                                 ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + words, "")
-                        : new Refusal(ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + words, "");
+                        : new AgentException(
+                                ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + words, "");
             case DEADLINE_EXCEEDED ->
-                new Refusal(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
+                new AgentException(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                new Refusal(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + words, "");
+                new AgentException(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + words, "");
             case RESOURCE_EXHAUSTED ->
-                new Refusal(
+                new AgentException(
                         ExitCode.NO_SPACE,
                         "NO_SPACE",
                         address + " rejected the request because a resource limit was reached: " + words,
                         "");
             case OUT_OF_RANGE ->
-                new Refusal(
+                new AgentException(
                         ExitCode.CORRUPTION,
                         "COMPACTED",
                         address + " compacted the revision that was being read: " + words,
                         "Kubernetes API servers compact every five minutes. Stop them, then run the command again"
                                 + " to resume the copy.");
-            default -> new Refusal(ExitCode.INTERNAL_ERROR, address + ": " + words);
+            default -> new AgentException(ExitCode.INTERNAL_ERROR, address + ": " + words);
         };
     }
 
-    private String words() {
-        Throwable cause = cause();
+    private String errorText() {
+        Throwable cause = rootCause();
         String description = error.getStatus().getDescription();
         String words = cause != null && cause.getMessage() != null
                 // strip the system call's name and error number
@@ -70,7 +71,7 @@ record FailedCall(String address, StatusRuntimeException error) {
     }
 
     /** Returns the root cause, or null if the error has no cause. */
-    private @Nullable Throwable cause() {
+    private @Nullable Throwable rootCause() {
         Throwable cause = error.getCause();
         while (cause != null && cause.getCause() != null) {
             cause = cause.getCause();

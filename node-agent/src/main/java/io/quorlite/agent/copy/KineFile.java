@@ -2,8 +2,8 @@ package io.quorlite.agent.copy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.sqlite.DatabaseFiles;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class KineFile implements Source {
     }
 
     /** Returns whether the SQLite file contains kine's table. */
-    static boolean isOne(Path file) {
+    static boolean isKineFile(Path file) {
         try (Connection connection = connect(file, isInUse(file));
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT count(*) FROM pragma_table_info('kine') WHERE name IN"
@@ -58,7 +58,7 @@ final class KineFile implements Source {
      * behind. In other journal modes use cannot be detected, so the read takes a lock and writers wait for it.
      */
     private static Connection connect(Path file, boolean inUse) throws SQLException, IOException {
-        boolean changes = inUse || !DatabaseFiles.isForWal(file);
+        boolean changes = inUse || !DatabaseFiles.isWalMode(file);
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
         config.setBusyTimeout(BUSY_MILLIS);
@@ -67,8 +67,8 @@ final class KineFile implements Source {
                 + file.toAbsolutePath().toUri().getRawPath() + (changes ? "?mode=ro" : "?immutable=1"));
     }
 
-    private static Refusal unreadable(Path file, Exception e) {
-        return new Refusal(
+    private static AgentException unreadable(Path file, Exception e) {
+        return new AgentException(
                 ExitCode.CORRUPTION,
                 "UNREADABLE",
                 file + " cannot be read: " + e.getMessage() + ".",
@@ -81,7 +81,7 @@ final class KineFile implements Source {
     }
 
     @Override
-    public Entries entries() {
+    public EntryCursor entries() {
         try {
             boolean inUse = isInUse(file);
             return new Rows(connect(file, inUse), inUse);
@@ -100,7 +100,7 @@ final class KineFile implements Source {
      * individually.
      */
     @Override
-    public boolean hasEnded(long lease) {
+    public boolean mayHaveExpired(long lease) {
         return true;
     }
 
@@ -108,7 +108,7 @@ final class KineFile implements Source {
     public void close() {}
 
     /** A cursor that reads in one transaction, so that it sees a consistent state despite concurrent writes. */
-    private final class Rows implements Entries {
+    private final class Rows implements EntryCursor {
         private final Connection connection;
         private final PreparedStatement read;
         private final ResultSet newest;
@@ -167,7 +167,7 @@ final class KineFile implements Source {
 
         private void requireUnused() {
             if (!inUse && isInUse(file)) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CONFLICT,
                         "SOURCE_OPENED",
                         "Another process opened " + file + " while it was being read.",

@@ -6,13 +6,13 @@ public interface Source extends AutoCloseable {
     String name();
 
     /** Opens a cursor over the source's current keys. */
-    Entries entries();
+    EntryCursor entries();
 
     /** Returns the lease's granted TTL, or 0 or less if the lease has expired. */
     long ttlSeconds(long lease);
 
     /** Returns whether the lease may have expired, which would explain a missing key. */
-    boolean hasEnded(long lease);
+    boolean mayHaveExpired(long lease);
 
     @Override
     void close();

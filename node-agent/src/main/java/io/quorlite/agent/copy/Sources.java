@@ -1,7 +1,7 @@
 package io.quorlite.agent.copy;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
@@ -25,15 +25,15 @@ public final class Sources {
      *
      * @param from an endpoint URL or a file path
      * @param prefix the prefix of the keys to read; empty for all keys
-     * @throws Refusal if {@code from} is not a supported source
+     * @throws AgentException if {@code from} is not a supported source
      */
-    public static Source open(String from, Bytes prefix, ClientFiles files) throws IOException {
+    public static Source open(String from, Bytes prefix, ClientCredentials files) throws IOException {
         if (EtcdConnection.isAddress(from)) {
             return new EtcdSource(EtcdConnection.open(from, files), prefix);
         }
         Path file = Path.of(from);
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NO_SOURCE",
                     Files.isDirectory(file)
@@ -46,13 +46,13 @@ public final class Sources {
         try (InputStream in = Files.newInputStream(file)) {
             head = in.readNBytes(SQLITE.length);
         }
-        if (Arrays.equals(head, SQLITE) && KineFile.isOne(file)) {
+        if (Arrays.equals(head, SQLITE) && KineFile.isKineFile(file)) {
             return new KineFile(file, prefix);
         }
-        if (EtcdSnapshot.isOne(file)) {
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
             return new EtcdFile(file, prefix);
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.USAGE,
                 "UNKNOWN_FILE",
                 from + " is neither an etcd snapshot file nor kine's SQLite file.",

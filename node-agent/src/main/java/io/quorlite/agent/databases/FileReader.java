@@ -1,7 +1,7 @@
 package io.quorlite.agent.databases;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ final class FileReader {
     private static final int BUSY_PAUSE_MILLIS = 100;
 
     /** The URL of a temporary SQLite database, which is stored on disk and deleted when its connection closes. */
-    private static final String WITHOUT_NAME = "jdbc:sqlite:";
+    private static final String TEMP_DATABASE_URL = "jdbc:sqlite:";
 
     private FileReader() {}
 
@@ -36,7 +36,7 @@ final class FileReader {
      */
     static Connection connect(Path file, LongPredicate room) throws SQLException, IOException {
         if (!hasWal(file)) {
-            requireRoom(file, room);
+            requireSpace(file, room);
             Connection copy = copied(file);
             if (!hasWal(file)) {
                 return copy;
@@ -58,10 +58,10 @@ final class FileReader {
         return Files.exists(file.resolveSibling(file.getFileName() + "-wal"));
     }
 
-    private static void requireRoom(Path file, LongPredicate room) throws IOException {
+    private static void requireSpace(Path file, LongPredicate room) throws IOException {
         long bytes = Files.size(file);
         if (!room.test(bytes)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_ROOM",
                     "Not enough free disk space for a temporary copy of " + file + " (" + bytes
@@ -72,12 +72,12 @@ final class FileReader {
 
     private static Connection copied(Path file) throws SQLException, IOException {
         // Open an unused WAL-mode file as immutable; otherwise SQLite would leave -wal and -shm files behind.
-        String source = uri(file, DatabaseFiles.isForWal(file) ? "immutable=1" : "mode=ro");
+        String source = uri(file, DatabaseFiles.isWalMode(file) ? "immutable=1" : "mode=ro");
         long pages;
         try (Connection original = reader(source)) {
             pages = pages(original);
         }
-        SQLiteConnection copy = (SQLiteConnection) new SQLiteConfig().createConnection(WITHOUT_NAME);
+        SQLiteConnection copy = (SQLiteConnection) new SQLiteConfig().createConnection(TEMP_DATABASE_URL);
         boolean whole = false;
         try {
             int code = copy.getDatabase()

@@ -21,7 +21,7 @@ final class Rows {
         return row;
     }
 
-    static @Nullable Object[] behind(long number, @Nullable Object[] row) {
+    static @Nullable Object[] prepend(long number, @Nullable Object[] row) {
         @Nullable Object[] longer = new Object[row.length + 1];
         longer[0] = number;
         System.arraycopy(row, 0, longer, 1, row.length);

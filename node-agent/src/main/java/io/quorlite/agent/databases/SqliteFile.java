@@ -1,7 +1,7 @@
 package io.quorlite.agent.databases;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sql.Names;
 import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.sqlite.DatabaseCopies;
@@ -31,7 +31,7 @@ public final class SqliteFile implements AutoCloseable {
      * Quorlite's internal table with the log position. It appears in files recovered from a cluster database, for
      * example with SQLite's {@code .recover}.
      */
-    private static final String CLUSTERS_OWN = "_quorlite";
+    private static final String INTERNAL_TABLE = "_quorlite";
 
     /**
      * Matches the {@code content=} option of a full-text search table, which names the indexed table. An empty name
@@ -57,11 +57,11 @@ public final class SqliteFile implements AutoCloseable {
      * Opens and checks a file.
      *
      * @param room tests whether SQLite's temporary directory has space for the given number of bytes
-     * @throws Refusal if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
+     * @throws AgentException if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
      */
     public static SqliteFile open(Path file, LongPredicate room) {
         if (!Files.isRegularFile(file)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
         SqliteFile opened = null;
@@ -69,11 +69,11 @@ public final class SqliteFile implements AutoCloseable {
         try {
             opened = new SqliteFile(file, FileReader.connect(file, room));
             opened.connection.setAutoCommit(false);
-            opened.requireSound();
+            opened.requireIntact();
             sound = true;
             return opened;
         } catch (SQLException | IOException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION,
                     "UNREADABLE",
                     file + " cannot be read: " + e.getMessage() + ".",
@@ -85,11 +85,11 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    private void requireSound() throws SQLException {
+    private void requireIntact() throws SQLException {
         try {
             DatabaseCopies.checkTrees(connection);
         } catch (CorruptDatabaseException e) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION,
                     "DAMAGED",
                     file + " is corrupt: " + e.getMessage(),
@@ -97,7 +97,7 @@ public final class SqliteFile implements AutoCloseable {
         }
         String table = text("PRAGMA foreign_key_check");
         if (table != null) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CORRUPTION,
                     "FOREIGN_KEYS",
                     "Table " + table + " in " + file
@@ -145,7 +145,7 @@ public final class SqliteFile implements AutoCloseable {
         List<String> others = new ArrayList<>();
         for (String[] each : rows(
                 "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND substr(name, 1, 7) <> 'sqlite_'"
-                        + " AND name <> '" + CLUSTERS_OWN + "'"
+                        + " AND name <> '" + INTERNAL_TABLE + "'"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (parts.contains(each[2])) {
@@ -210,7 +210,7 @@ public final class SqliteFile implements AutoCloseable {
     /**
      * Returns whether the virtual table is an external-content index, which can be rebuilt from another table.
      *
-     * @throws Refusal if the table is contentless and so cannot be copied
+     * @throws AgentException if the table is contentless and so cannot be copied
      */
     private static boolean isIndex(String name, String sql) {
         Matcher content = CONTENT.matcher(sql);
@@ -218,7 +218,7 @@ public final class SqliteFile implements AutoCloseable {
             return false;
         }
         if (Stream.of(1, 2, 3).map(content::group).allMatch(other -> other == null || other.isEmpty())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NO_CONTENT",
                     "Table " + name

@@ -1,10 +1,10 @@
 package io.quorlite.agent.databases;
 
 import io.quorlite.agent.databases.SqliteFile.Schema;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sql.Names;
-import io.quorlite.agent.sql.SqlRefusal;
+import io.quorlite.agent.sql.SqlErrors;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -38,18 +38,18 @@ public final class Transfer implements AutoCloseable {
     }
 
     private final SqliteFile source;
-    private final Target target;
+    private final ImportTarget target;
     private final Progress progress;
     private final Schema schema;
 
     public Transfer(SqliteFile source, DataSource target, Progress progress) {
         this.source = source;
-        this.target = new Target(target);
+        this.target = new ImportTarget(target);
         this.progress = progress;
         try {
             this.schema = source.schema();
         } catch (SQLException e) {
-            throw SqlRefusal.of(e);
+            throw SqlErrors.of(e);
         }
     }
 
@@ -64,27 +64,27 @@ public final class Transfer implements AutoCloseable {
             }
             return rows;
         } catch (SQLException e) {
-            throw SqlRefusal.of(e);
+            throw SqlErrors.of(e);
         }
     }
 
     /**
      * Checks that the target database is empty.
      *
-     * @throws Refusal if it contains any schema object
+     * @throws AgentException if it contains any schema object
      */
     public void requireEmpty() {
         try {
             String table = target.text("SELECT name FROM sqlite_schema LIMIT 1");
             if (table != null) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.CONFLICT,
                         "NOT_EMPTY",
                         "The target database is not empty: it already contains " + table + ". Nothing was changed.",
                         "Choose another database name, or drop the existing database first.");
             }
         } catch (SQLException e) {
-            throw SqlRefusal.of(e);
+            throw SqlErrors.of(e);
         }
     }
 
@@ -93,7 +93,7 @@ public final class Transfer implements AutoCloseable {
         try {
             FillOrder order = FillOrder.of(schema.tables());
             for (SourceTable table : schema.tables()) {
-                target.make(table.sql());
+                target.execute(table.sql());
             }
             for (SourceTable table : order.oneByOne()) {
                 fill(table, table.insertRow(), false);
@@ -102,24 +102,24 @@ public final class Transfer implements AutoCloseable {
             for (SourceTable table : schema.tables()) {
                 if (table.index()) {
                     String name = Names.quoted(table.name());
-                    target.make("INSERT INTO " + name + "(" + name + ") VALUES ('rebuild')");
+                    target.execute("INSERT INTO " + name + "(" + name + ") VALUES ('rebuild')");
                 }
             }
-            sequences();
+            copySequences();
             for (String sql : schema.others()) {
-                target.make(sql);
+                target.execute(sql);
             }
             if (source.text("SELECT name FROM sqlite_schema WHERE name = 'sqlite_stat1'") != null) {
-                target.make("ANALYZE");
+                target.execute("ANALYZE");
             }
             for (String number : List.of("user_version", "application_id")) {
                 String value = source.text("PRAGMA " + number);
                 if (value != null && !value.equals("0")) {
-                    target.make("PRAGMA " + number + " = " + value);
+                    target.execute("PRAGMA " + number + " = " + value);
                 }
             }
         } catch (SQLException e) {
-            throw SqlRefusal.of(e);
+            throw SqlErrors.of(e);
         }
     }
 
@@ -137,14 +137,14 @@ public final class Transfer implements AutoCloseable {
             while (rows.next()) {
                 @Nullable Object[] row = Rows.read(rows);
                 long size = Rows.bytes(row);
-                requireRoom(table, ++count, size);
+                requireRowSize(table, ++count, size);
                 if (batch.size() >= BATCH_ROWS || !batch.isEmpty() && bytes + size > BATCH_BYTES) {
                     target.insert(insert, batch);
                     progress.copied(table.name(), count - 1);
                     batch = new ArrayList<>();
                     bytes = 0;
                 }
-                batch.add(numbered ? Rows.behind(count, row) : row);
+                batch.add(numbered ? Rows.prepend(count, row) : row);
                 bytes += size;
             }
         }
@@ -154,9 +154,9 @@ public final class Transfer implements AutoCloseable {
         progress.copied(table.name(), count);
     }
 
-    private static void requireRoom(SourceTable table, long number, long bytes) {
+    private static void requireRowSize(SourceTable table, long number, long bytes) {
         if (bytes > ROW_BYTES_MAX) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "TOO_LARGE",
                     "Row " + number + " of table " + table.name() + " is too large: " + bytes
@@ -176,7 +176,7 @@ public final class Transfer implements AutoCloseable {
             String columns = IntStream.range(0, table.values().size())
                     .mapToObj(i -> "c" + i)
                     .collect(Collectors.joining(", "));
-            target.make("CREATE TABLE " + meanwhile + " (number INTEGER PRIMARY KEY, " + columns + ")");
+            target.execute("CREATE TABLE " + meanwhile + " (number INTEGER PRIMARY KEY, " + columns + ")");
             fill(
                     table,
                     "INSERT INTO " + meanwhile + " VALUES (?"
@@ -188,12 +188,12 @@ public final class Transfer implements AutoCloseable {
             all.append("DROP TABLE " + Names.quoted("import of " + table.name()) + ";");
         }
         if (!tables.isEmpty()) {
-            target.makeOf(all.toString());
+            target.executeAndDropSources(all.toString());
         }
     }
 
     /** Copies the AUTOINCREMENT counters in {@code sqlite_sequence}. */
-    private void sequences() throws SQLException {
+    private void copySequences() throws SQLException {
         if (source.text("SELECT name FROM sqlite_schema WHERE name = 'sqlite_sequence'") == null) {
             return;
         }
@@ -201,7 +201,7 @@ public final class Transfer implements AutoCloseable {
             String name = "'" + table.name().replace("'", "''") + "'";
             String last = source.text("SELECT seq FROM sqlite_sequence WHERE name = " + name);
             if (last != null) {
-                target.make("DELETE FROM sqlite_sequence WHERE name = " + name
+                target.execute("DELETE FROM sqlite_sequence WHERE name = " + name
                         + "; INSERT INTO sqlite_sequence VALUES (" + name + ", " + last + ")");
             }
         }
@@ -210,17 +210,17 @@ public final class Transfer implements AutoCloseable {
     /**
      * Compares all tables with the source file.
      *
-     * @throws Refusal if a table differs, naming the first differing row
+     * @throws AgentException if a table differs, naming the first differing row
      */
     public void compare() {
         try {
             for (SourceTable table : schema.tables()) {
                 if (!table.index()) {
-                    new Comparison(source, target, progress).compare(table);
+                    new TableComparison(source, target, progress).compare(table);
                 }
             }
         } catch (SQLException e) {
-            throw SqlRefusal.of(e);
+            throw SqlErrors.of(e);
         }
     }
 

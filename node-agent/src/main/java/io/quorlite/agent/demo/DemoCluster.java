@@ -2,8 +2,8 @@ package io.quorlite.agent.demo;
 
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.admin.StatusPage;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,21 +22,21 @@ public final class DemoCluster implements AutoCloseable {
     private static final int SIZE = 3;
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final Duration LEADER_MAX = Duration.ofMinutes(1);
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     private final List<DemoNode> nodes;
-    private final Aftermath aftermath;
+    private final CleanupProcess cleanup;
     private volatile @Nullable DemoNode watched; // the node whose charts the page shows
     private boolean closed; // guarded by this
 
-    private DemoCluster(List<DemoNode> nodes, Aftermath aftermath) {
+    private DemoCluster(List<DemoNode> nodes, CleanupProcess cleanup) {
         this.nodes = List.copyOf(nodes);
-        this.aftermath = aftermath;
+        this.cleanup = cleanup;
     }
 
     /** Starts all nodes without waiting for them to be ready. */
     public static DemoCluster start() throws IOException {
-        List<Integer> ports = FreePorts.draw(2 * SIZE);
+        List<Integer> ports = DemoPorts.find(2 * SIZE);
         List<String> members = new ArrayList<>();
         for (int i = 0; i < SIZE; i++) {
             members.add("n" + (i + 1) + "=" + DemoNode.HOST + ":" + ports.get(SIZE + i));
@@ -46,7 +46,7 @@ public final class DemoCluster implements AutoCloseable {
         for (int i = 0; i < SIZE; i++) {
             nodes.add(new DemoNode("n" + (i + 1), ports.get(i), String.join(",", members), directory));
         }
-        DemoCluster cluster = new DemoCluster(nodes, Aftermath.of(directory));
+        DemoCluster cluster = new DemoCluster(nodes, CleanupProcess.of(directory));
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "demo-end"));
         for (DemoNode node : nodes) {
             cluster.begin(node);
@@ -70,13 +70,13 @@ public final class DemoCluster implements AutoCloseable {
     private synchronized void begin(DemoNode node) throws IOException {
         if (!closed) {
             Process process = node.start();
-            tellAftermath();
-            process.onExit().thenRun(this::tellAftermath); // its PID may be reused
+            updateCleanup();
+            process.onExit().thenRun(this::updateCleanup); // its PID may be reused
         }
     }
 
     /** Restarts a killed node. The future completes once the node has caught up and serves requests. */
-    public CompletableFuture<Void> bringBack(DemoNode node) {
+    public CompletableFuture<Void> restart(DemoNode node) {
         return CompletableFuture.runAsync(() -> {
             try {
                 begin(node);
@@ -94,9 +94,9 @@ public final class DemoCluster implements AutoCloseable {
         node.kill();
     }
 
-    private synchronized void tellAftermath() {
+    private synchronized void updateCleanup() {
         if (!closed) {
-            aftermath.willKill(
+            cleanup.setProcesses(
                     nodes.stream().flatMap(node -> node.running().stream()).toList());
         }
     }
@@ -109,9 +109,9 @@ public final class DemoCluster implements AutoCloseable {
             if (leader.isPresent()) {
                 return leader.get();
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.NO_LEADER,
                 "No leader was elected within " + LEADER_MAX.toSeconds() + " s. This machine may be overloaded.");
     }
@@ -126,7 +126,7 @@ public final class DemoCluster implements AutoCloseable {
                     return nodes.stream()
                             .filter(one -> one.isAlive() && one.id().equals(id))
                             .findFirst();
-                } catch (Refusal e) {
+                } catch (AgentException e) {
                     continue; // the node is starting or stopping; try the next
                 }
             }
@@ -138,9 +138,9 @@ public final class DemoCluster implements AutoCloseable {
      * Serves an API request of the status page. The status comes from the leader. Charts come from the same node for as
      * long as it runs.
      *
-     * @throws Refusal if the node does not respond
+     * @throws AgentException if the node does not respond
      */
-    public String answer(String path) {
+    public String respond(String path) {
         DemoNode node = path.equals(StatusPage.STATUS) ? leader().orElseGet(this::watched) : watched();
         return node.admin().call("GET", path, null, CALL);
     }
@@ -161,6 +161,6 @@ public final class DemoCluster implements AutoCloseable {
             return;
         }
         closed = true;
-        aftermath.close();
+        cleanup.close();
     }
 }

@@ -5,7 +5,7 @@ import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,9 +28,9 @@ public final class DemoNode {
      * A command prefix that ignores SIGINT and SIGHUP. The terminal sends them to all its processes, but only the demo
      * command should react.
      */
-    private static final List<String> DEAF = List.of("sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
+    private static final List<String> IGNORE_SIGNALS = List.of("sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
 
-    private static final Set<String> LAUNCHERS = Set.of("NODE_AGENT_CACHE", "NODE_AGENT_JAVA_OPTIONS");
+    private static final Set<String> LAUNCHER_VARIABLES = Set.of("NODE_AGENT_CACHE", "NODE_AGENT_JAVA_OPTIONS");
 
     private final String name;
     private final int clientPort;
@@ -84,8 +84,8 @@ public final class DemoNode {
 
     Process start() throws IOException {
         Files.createDirectories(folder.root());
-        List<String> command = new ArrayList<>(DEAF);
-        command.addAll(Background.launcher());
+        List<String> command = new ArrayList<>(IGNORE_SIGNALS);
+        command.addAll(BackgroundProcess.launcher());
         command.addAll(List.of(
                 "run",
                 Key.NAME.option(),
@@ -99,7 +99,7 @@ public final class DemoNode {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.log().toFile()));
         Map<String, String> environment = builder.environment();
         // Remove the variables that configure the user's real node, but keep the launcher's.
-        environment.keySet().removeIf(name -> name.startsWith("NODE_AGENT_") && !LAUNCHERS.contains(name));
+        environment.keySet().removeIf(name -> name.startsWith("NODE_AGENT_") && !LAUNCHER_VARIABLES.contains(name));
         environment.put("NODE_AGENT_HEAP", HEAP);
         // A killed JVM would leave files in the system's temporary directory.
         environment.merge(
@@ -114,7 +114,7 @@ public final class DemoNode {
 
     /** Waits until the node has caught up and serves requests. */
     void awaitReady() throws IOException, InterruptedException {
-        NodeStatus status = new Background(folder).awaitReady(process, true, START_MAX, seen -> {});
+        NodeStatus status = new BackgroundProcess(folder).awaitReady(process, true, START_MAX, seen -> {});
         id = status.id();
         serving = true;
     }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.http;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON form of an error, which the admin API and the commands share. */
@@ -12,11 +12,11 @@ public record ErrorReply(
         String message,
         @Nullable String hint) {
     /** Returns whether a parsed body has the fields that a node's error always has. */
-    boolean isWhole() {
+    boolean isValid() {
         return code != null && message != null;
     }
 
-    public static ErrorReply of(Refusal refusal) {
+    public static ErrorReply of(AgentException refusal) {
         return new ErrorReply(
                 "Error",
                 refusal.code(),
@@ -25,8 +25,8 @@ public record ErrorReply(
                 refusal.hint().isEmpty() ? null : refusal.hint());
     }
 
-    public Refusal refusal() {
-        return new Refusal(ExitCode.of(exitCode), code, message, hint == null ? "" : hint);
+    public AgentException toException() {
+        return new AgentException(ExitCode.of(exitCode), code, message, hint == null ? "" : hint);
     }
 
     /** Returns the HTTP status that corresponds to the exit code. */

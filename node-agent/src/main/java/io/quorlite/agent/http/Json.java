@@ -5,8 +5,8 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.LongSerializationPolicy;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 
 /** The JSON encoding of the admin API and the commands. 64-bit integers are strings, and null fields are omitted. */
 public final class Json {
@@ -28,7 +28,7 @@ public final class Json {
     /**
      * Parses JSON.
      *
-     * @throws Refusal if {@code text} is not valid JSON for {@code type}
+     * @throws AgentException if {@code text} is not valid JSON for {@code type}
      */
     public static <T> T read(String text, Class<T> type) {
         try {
@@ -42,7 +42,7 @@ public final class Json {
         }
     }
 
-    private static Refusal malformed(String problem) {
-        return new Refusal(ExitCode.USAGE, "MALFORMED", "invalid or unexpected JSON: " + problem, "");
+    private static AgentException malformed(String problem) {
+        return new AgentException(ExitCode.USAGE, "MALFORMED", "invalid or unexpected JSON: " + problem, "");
     }
 }

@@ -32,7 +32,7 @@ public record DirectoryFacts(DataFolder folder) {
 
     /** Returns a listing of the directory's files with permissions, owner, size and modification time. */
     public String files() throws IOException {
-        Found found = new Found(folder.root());
+        PathCollector found = new PathCollector(folder.root());
         Files.walkFileTree(folder.root(), found);
         return found.files.stream().sorted().map(DirectoryFacts::described).collect(Collectors.joining());
     }
@@ -41,11 +41,11 @@ public record DirectoryFacts(DataFolder folder) {
      * Collects paths, including directories that cannot be read because they belong to root (like {@code lost+found})
      * or were just deleted.
      */
-    private static final class Found extends SimpleFileVisitor<Path> {
+    private static final class PathCollector extends SimpleFileVisitor<Path> {
         private final Path root;
         private final List<Path> files = new ArrayList<>();
 
-        Found(Path root) {
+        PathCollector(Path root) {
             this.root = root;
         }
 
@@ -127,7 +127,7 @@ public record DirectoryFacts(DataFolder folder) {
     }
 
     /** Returns the last complete lines of {@code file}, at most {@code bytesMax} bytes. */
-    public static String end(Path file, int bytesMax) throws IOException {
+    public static String tail(Path file, int bytesMax) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             long from = Math.max(0, channel.size() - bytesMax);
             ByteBuffer end = ByteBuffer.allocate(Math.toIntExact(Math.min(bytesMax, channel.size() - from)));

@@ -1,6 +1,6 @@
 package io.quorlite.agent.inspection;
 
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ public final class SupportBundle {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            lacks(name, e);
+            addMissing(name, e);
         }
     }
 
@@ -43,8 +43,8 @@ public final class SupportBundle {
      *
      * @param why the cause
      */
-    public void lacks(String name, Exception why) {
-        missing.put(name, Redaction.of(Diagnosis.describe(why)));
+    public void addMissing(String name, Exception why) {
+        missing.put(name, Redaction.of(ErrorTranslator.describe(why)));
     }
 
     /** Returns the collected texts by file name. */

@@ -1,17 +1,17 @@
 package io.quorlite.agent.join;
 
 import io.quorlite.agent.join.JoinGrant.Peer;
-import io.quorlite.agent.pki.AuthorityRecords;
-import io.quorlite.agent.pki.AuthorityRecords.Issue;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.agent.pki.CaRecords.Issue;
 import io.quorlite.agent.pki.KeyEncryptionKey;
+import io.quorlite.agent.pki.KeyEncryptionKeys;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.Pem;
-import io.quorlite.agent.pki.RecordJson;
+import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.RenewalSettings;
 import io.quorlite.agent.pki.Revocations;
-import io.quorlite.agent.pki.SealingKeys;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
@@ -43,18 +43,18 @@ import org.slf4j.LoggerFactory;
  * then consumes a use of the token and records the node's certificate, join deadline and requested role. A node that
  * retries with the same token and key, after a lost response or a leader change, gets the same member ID.
  *
- * <p>{@link JoinKeeper} adds the node to the Raft group once it runs, and rolls back joins that do not complete.
+ * <p>{@link JoinReconciler} adds the node to the Raft group once it runs, and rolls back joins that do not complete.
  * Thread-safe; {@link #admit} blocks.
  */
 public final class Admissions {
     /** How long after using its token a node that is already a member may repeat its join request. */
-    static final Duration RETRY = Duration.ofMinutes(10);
+    static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
 
     /**
      * A record that every admission writes. Of two concurrent admissions, one therefore conflicts, retries, and sees
      * the other's name and address.
      */
-    private static final String TURN = "joining-turn";
+    private static final String CONFLICT_RECORD = "joining-turn";
 
     /** Added to the joining node's own timeout, to allow for a response in flight. */
     private static final long GRACE_MILLIS = 15_000;
@@ -65,14 +65,14 @@ public final class Admissions {
     private final SystemRecords records;
     private final ClusterMembers members;
     private final ClusterState state;
-    private final Tokens tokens;
-    private final AuthorityRecords authorities;
-    private final SealingKeys keys;
+    private final JoinTokens tokens;
+    private final CaRecords authorities;
+    private final KeyEncryptionKeys keys;
     private final ClusterVersion version;
     private final Settings settings;
     private final InstantSource clock;
     private final Preconditions preconditions;
-    private final GuessLimit guesses = new GuessLimit();
+    private final JoinRateLimiter guesses = new JoinRateLimiter();
     private final SecureRandom random = new SecureRandom();
 
     /**
@@ -86,15 +86,15 @@ public final class Admissions {
             SystemRecords records,
             ClusterMembers members,
             ClusterState state,
-            SealingKeys keys,
+            KeyEncryptionKeys keys,
             ClusterVersion version,
             Settings settings,
             InstantSource clock) {
         this.records = records;
         this.members = members;
         this.state = state;
-        this.tokens = new Tokens(records, settings.clusterId(), clock);
-        this.authorities = new AuthorityRecords(records);
+        this.tokens = new JoinTokens(records, settings.clusterId(), clock);
+        this.authorities = new CaRecords(records);
         this.keys = keys;
         this.version = version;
         this.settings = settings;
@@ -102,7 +102,7 @@ public final class Admissions {
         this.preconditions = new Preconditions(records, members, state, settings.version(), version, clock);
     }
 
-    public Tokens tokens() {
+    public JoinTokens tokens() {
         return tokens;
     }
 
@@ -111,12 +111,12 @@ public final class Admissions {
      *
      * @param from the client's address without a port; for a request forwarded by another member, the joining node's
      *     address
-     * @throws Refusal if the request is rejected, or its outcome is unknown
+     * @throws AgentException if the request is rejected, or its outcome is unknown
      */
     public JoinGrant admit(JoinRequest request, String from) {
         long nowNanos = System.nanoTime();
         if (guesses.isExceeded(from, nowNanos)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TOKEN,
                     "TOO_MANY_TRIES",
                     "Too many invalid join tokens from " + from + ". Wait a second, then retry.",
@@ -131,7 +131,7 @@ public final class Admissions {
                 return grant;
             }
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.TIMEOUT,
                 "BUSY",
                 "Too many nodes are joining at the same time; nothing was changed.",
@@ -140,7 +140,7 @@ public final class Admissions {
 
     private void requireLeading() {
         if (state.leaderId() != state.memberId()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_LEADER,
                     "NOT_LEADER",
                     "This node is not the leader, and only the leader can admit new nodes.",
@@ -154,28 +154,28 @@ public final class Admissions {
      * @return null if a concurrent change conflicted, so that all checks must be repeated
      */
     private @Nullable JoinGrant attempt(CheckedRequest request, String from, long nowNanos) {
-        long turn = records.get(TURN).map(SystemRecord::version).orElse(0L);
-        Tokens.Found token = tokens.verified(request.tokenId(), request.secret())
+        long turn = records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
+        JoinTokens.Found token = tokens.verified(request.tokenId(), request.secret())
                 .orElseThrow(() -> unknownToken(request, from, nowNanos));
-        long earlier = preconditions.earlier(request, token.token()).orElse(0L);
+        long earlier = preconditions.earlierMemberId(request, token.token()).orElse(0L);
         preconditions.require(request, token.token(), earlier);
         Optional<ExpectedMember> expected = earlier == 0 ? expected(request) : Optional.empty();
         long memberId =
-                earlier != 0 ? earlier : expected.map(ExpectedMember::id).orElseGet(this::drawId);
-        KeyEncryptionKey kek = sealingKey();
+                earlier != 0 ? earlier : expected.map(ExpectedMember::id).orElseGet(this::randomId);
+        KeyEncryptionKey kek = keyEncryptionKey();
         Issue issue = issue(kek, request, memberId);
         List<Change> changes = new ArrayList<>();
-        changes.add(new Change(TURN, Bytes.utf8(LeafIdentity.hex(memberId))));
+        changes.add(new Change(CONFLICT_RECORD, Bytes.utf8(LeafIdentity.hex(memberId))));
         changes.add(issue.remembered());
         if (earlier == 0) {
             changes.add(token.to(token.token().with(use(request, memberId, from))));
             changes.add(
                     new Change(MemberAttributes.recordName(memberId), attributes(request, token.token(), expected)));
         }
-        if (earlier == 0 || records.get(Joining.recordName(memberId)).isPresent()) {
-            changes.add(new Change(Joining.recordName(memberId), RecordJson.write(joining(request, memberId))));
+        if (earlier == 0 || records.get(PendingJoin.recordName(memberId)).isPresent()) {
+            changes.add(new Change(PendingJoin.recordName(memberId), PkiRecordJson.write(joining(request, memberId))));
         }
-        List<Condition> conditions = new ArrayList<>(List.of(new Condition(TURN, turn), token.unchanged()));
+        List<Condition> conditions = new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, turn), token.unchanged()));
         if (isOlder(request.version())) {
             // Otherwise a concurrent upgrade finalization might enable features that the joining node does not
             // understand.
@@ -200,10 +200,10 @@ public final class Admissions {
         return newcomer.isPresent() && own.isPresent() && newcomer.get().compareTo(own.get()) < 0;
     }
 
-    private Refusal unknownToken(CheckedRequest request, String from, long nowNanos) {
+    private AgentException unknownToken(CheckedRequest request, String from, long nowNanos) {
         guesses.wrong(from, nowNanos);
         LOG.warn("rejected a join request from {}: invalid token with ID {}", from, request.tokenId());
-        return new Refusal(
+        return new AgentException(
                 ExitCode.TOKEN,
                 "TOKEN_UNKNOWN",
                 "The join token " + request.tokenId() + " is unknown to this cluster, or its secret is wrong.",
@@ -218,14 +218,14 @@ public final class Admissions {
         Revocations revocations = new Revocations(records, clock);
         return ExpectedMembers.in(records)
                 .at(request.peerAddress())
-                .filter(each -> revocations.deniedSince(each.id()).isEmpty());
+                .filter(each -> revocations.revokedSince(each.id()).isEmpty());
     }
 
-    private long drawId() {
+    private long randomId() {
         return Math.max(1, random.nextLong() >>> 1); // positive, because some clients store IDs as signed numbers
     }
 
-    private KeyEncryptionKey sealingKey() {
+    private KeyEncryptionKey keyEncryptionKey() {
         try {
             return keys.signing();
         } catch (IOException | CertificateException e) {
@@ -233,8 +233,8 @@ public final class Admissions {
         }
     }
 
-    private static Refusal cannotSign(Exception e) {
-        return new Refusal(
+    private static AgentException cannotSign(Exception e) {
+        return new AgentException(
                 ExitCode.INTERNAL_ERROR, "CANNOT_SIGN", "This node cannot issue certificates: " + e.getMessage(), "");
     }
 
@@ -268,8 +268,8 @@ public final class Admissions {
                 .encode();
     }
 
-    private Joining joining(CheckedRequest request, long memberId) {
-        return new Joining(
+    private PendingJoin joining(CheckedRequest request, long memberId) {
+        return new PendingJoin(
                 LeafIdentity.hex(memberId),
                 request.name(),
                 request.peerAddress().toString(),
@@ -283,7 +283,7 @@ public final class Admissions {
                 LeafIdentity.hex(settings.clusterId()),
                 LeafIdentity.hex(memberId),
                 Pem.of(issue.chain()),
-                Pem.of(authorities.believed()),
+                Pem.of(authorities.trusted()),
                 kek.text(),
                 settings.version(),
                 members.all().stream()

@@ -1,7 +1,7 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.roles.MemberAttributes;
 import io.quorlite.system.SystemRecord;
@@ -34,7 +34,7 @@ public final class AttributeRecords {
     /**
      * Updates a member's attributes with compare-and-set, retrying on concurrent changes. Blocks.
      *
-     * @throws Refusal if the update failed or its outcome is unknown
+     * @throws AgentException if the update failed or its outcome is unknown
      */
     public void change(long memberId, UnaryOperator<MemberAttributes> change) {
         String name = MemberAttributes.recordName(memberId);
@@ -54,7 +54,7 @@ public final class AttributeRecords {
                 return;
             }
         }
-        throw new Refusal(
+        throw new AgentException(
                 ExitCode.CONFLICT,
                 "BUSY",
                 "Cannot update the node's attributes because of repeated concurrent changes; try again.",

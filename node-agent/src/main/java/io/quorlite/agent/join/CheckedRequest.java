@@ -4,8 +4,8 @@ import io.quorlite.agent.pki.CertificateRequests;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.agent.token.TokenSecret;
 import io.quorlite.replication.PeerAddress;
@@ -49,7 +49,7 @@ record CheckedRequest(
     /**
      * Validates a request.
      *
-     * @throws Refusal naming the invalid field
+     * @throws AgentException naming the invalid field
      */
     static CheckedRequest of(JoinRequest request) {
         try {
@@ -57,9 +57,9 @@ record CheckedRequest(
                     Base64.getDecoder().decode(given("certificateRequest", request.certificateRequest())));
             String name = LeafIdentity.client(0, text("name", request.name())).name(); // validates the name's syntax
             PeerAddress address = PeerAddress.parse(text("peerAddress", request.peerAddress()));
-            List<String> hosts = new ArrayList<>(List.of(LeafCertificates.normalHost(address.host())));
+            List<String> hosts = new ArrayList<>(List.of(LeafCertificates.canonicalHost(address.host())));
             for (String host : Objects.requireNonNullElse(request.hosts(), List.<String>of())) {
-                hosts.add(LeafCertificates.normalHost(text("hosts", host)));
+                hosts.add(LeafCertificates.canonicalHost(text("hosts", host)));
             }
             List<String> urls = Objects.requireNonNullElse(request.clientUrls(), List.of());
             urls.forEach(url -> text("clientUrls", url));
@@ -82,7 +82,8 @@ record CheckedRequest(
                     request.diskFreeBytes(),
                     1000L * Math.max(1, Math.min(request.timeoutSeconds(), TIMEOUT_SECONDS_MAX)));
         } catch (IllegalArgumentException | CertificateException e) {
-            throw new Refusal(ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
+            throw new AgentException(
+                    ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
         }
     }
 

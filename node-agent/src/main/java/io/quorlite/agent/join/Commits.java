@@ -1,7 +1,7 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
@@ -25,7 +25,7 @@ final class Commits {
     /**
      * Waits for the future's result.
      *
-     * @throws Refusal if the operation failed or its outcome is unknown
+     * @throws AgentException if the operation failed or its outcome is unknown
      */
     static <T> T get(CompletableFuture<T> future) {
         try {
@@ -36,29 +36,30 @@ final class Commits {
             throw unknown();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(ExitCode.INTERRUPTED, "interrupted while waiting for the cluster");
+            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while waiting for the cluster");
         }
     }
 
-    static Refusal refusal(@Nullable Throwable failure) {
+    static AgentException refusal(@Nullable Throwable failure) {
         if (!(failure instanceof DatastoreException refused)) {
-            return new Refusal(ExitCode.INTERNAL_ERROR, String.valueOf(failure));
+            return new AgentException(ExitCode.INTERNAL_ERROR, String.valueOf(failure));
         }
         return switch (refused.kind()) {
             case OUTCOME_UNKNOWN, TIMEOUT -> unknown();
             case NO_LEADER, LEADER_CHANGED ->
-                new Refusal(
+                new AgentException(
                         ExitCode.NO_LEADER,
                         "NO_LEADER",
                         "The cluster currently has no leader, so it cannot accept changes.",
                         "To find the cause: node-agent status");
             default ->
-                new Refusal(ExitCode.INTERNAL_ERROR, refused.kind().name(), String.valueOf(refused.getMessage()), "");
+                new AgentException(
+                        ExitCode.INTERNAL_ERROR, refused.kind().name(), String.valueOf(refused.getMessage()), "");
         };
     }
 
-    private static Refusal unknown() {
-        return new Refusal(
+    private static AgentException unknown() {
+        return new AgentException(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
                 "The request timed out and its outcome is unknown: the cluster may have applied it, or"

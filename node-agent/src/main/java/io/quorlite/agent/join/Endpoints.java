@@ -2,8 +2,8 @@ package io.quorlite.agent.join;
 
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
     private static final long NEXT_AFTER_MILLIS = 250;
     private static final int CONNECT_MILLIS_MAX = 5_000;
-    private static final int ANSWER_MILLIS_MAX = 60_000;
+    private static final int RESPONSE_MILLIS_MAX = 60_000;
 
     private final List<PeerAddress> endpoints;
     private final List<SpkiPin> pins;
@@ -60,19 +60,19 @@ final class Endpoints {
 
     /** The result of connecting to one endpoint: either a connection or an error. */
     private record Attempt(
-            @Nullable Connected connected, @Nullable Refusal refusal) {}
+            @Nullable Connected connected, @Nullable AgentException refusal) {}
 
     /**
      * Returns the first verified connection.
      *
-     * @throws Refusal if no endpoint was reachable or passed verification; a verification failure is reported in
+     * @throws AgentException if no endpoint was reachable or passed verification; a verification failure is reported in
      *     preference. No request has been sent in either case.
      */
     Connected connect(Duration timeout) {
         BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
         Connecting connecting = new Connecting(attempts);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        List<Refusal> refusals = new ArrayList<>();
+        List<AgentException> refusals = new ArrayList<>();
         int started = 0;
         try {
             while (refusals.size() < endpoints.size() && System.nanoTime() < deadlineNanos) {
@@ -94,11 +94,11 @@ final class Endpoints {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(ExitCode.INTERRUPTED, "interrupted while connecting");
+            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while connecting");
         } finally {
             connecting.closeLosers();
         }
-        throw judged(refusals);
+        throw mostRelevantError(refusals);
     }
 
     /** Runs each connection attempt on its own thread and closes all connections except the first. */
@@ -147,16 +147,16 @@ final class Endpoints {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {trust}, null);
             SSLSocket socket = Connections.open(context, endpoint, CONNECT_MILLIS_MAX, CONNECT_MILLIS_MAX);
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
+            socket.setSoTimeout(RESPONSE_MILLIS_MAX);
             return new Attempt(new Connected(endpoint, socket), null);
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             return new Attempt(null, refusal(endpoint, trust, e));
         }
     }
 
-    private Refusal refusal(PeerAddress endpoint, PinnedTrust trust, Exception failure) {
+    private AgentException refusal(PeerAddress endpoint, PinnedTrust trust, Exception failure) {
         if (trust.presented().isPresent() && !trust.sawPin()) {
-            return new Refusal(
+            return new AgentException(
                     ExitCode.IDENTITY,
                     "WRONG_CA",
                     endpoint + " presented CA " + trust.presented().get().brief() + ", but the token expects "
@@ -165,14 +165,14 @@ final class Endpoints {
                     "If the CA was replaced, create a new token: " + Suggestion.on("a member", "add-node"));
         }
         if (trust.presented().isPresent() && !isBroken(failure)) {
-            return new Refusal(
+            return new AgentException(
                     ExitCode.IDENTITY,
                     "TLS",
                     endpoint + " presented a certificate that is not valid: " + certificateProblem(failure)
                             + ". Nothing was sent.",
                     "");
         }
-        return new Refusal(
+        return new AgentException(
                 ExitCode.UNREACHABLE, "UNREACHABLE", endpoint + " (" + Connections.reason(failure) + ")", "");
     }
 
@@ -207,8 +207,8 @@ final class Endpoints {
         return problem;
     }
 
-    private Refusal judged(List<Refusal> refusals) {
-        for (Refusal refusal : refusals) {
+    private AgentException mostRelevantError(List<AgentException> refusals) {
+        for (AgentException refusal : refusals) {
             if (refusal.exitCode() == ExitCode.IDENTITY) {
                 return refusal;
             }
@@ -218,7 +218,7 @@ final class Endpoints {
                 : refusals.stream()
                         .map(refusal -> String.valueOf(refusal.getMessage()))
                         .collect(Collectors.joining(", "));
-        return new Refusal(
+        return new AgentException(
                 ExitCode.UNREACHABLE,
                 "UNREACHABLE",
                 "No member is reachable at the addresses in the token: " + each + ".",

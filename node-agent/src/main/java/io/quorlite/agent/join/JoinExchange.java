@@ -1,11 +1,11 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.Connections;
-import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.join.Endpoints.Connected;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * by which the cluster recognizes the node. Blocks.
  */
 public final class JoinExchange {
-    private static final long AGAIN_AFTER_MILLIS = 500;
+    private static final long RETRY_MILLIS = 500;
 
     private final JoinToken token;
     private final InstantSource clock;
@@ -51,17 +51,17 @@ public final class JoinExchange {
     /**
      * Sends the join request, retrying until it is granted, is rejected or times out.
      *
-     * @throws Refusal with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT} means
+     * @throws AgentException with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT} means
      *     that the node may have been admitted
      */
-    public JoinGrant ask(Requests requests, Duration timeout) {
+    public JoinGrant send(Requests requests, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        Refusal unknown = null;
+        AgentException unknown = null;
         while (true) {
-            Refusal refusal;
+            AgentException refusal;
             try {
-                return askOnce(requests, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-            } catch (Refusal e) {
+                return sendOnce(requests, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
+            } catch (AgentException e) {
                 refusal = e;
             }
             unknown = refusal.exitCode() == ExitCode.TIMEOUT ? refusal : unknown;
@@ -74,7 +74,7 @@ public final class JoinExchange {
             if (!again) {
                 throw refusal.exitCode() == ExitCode.UNREACHABLE ? expired().orElse(refusal) : refusal;
             }
-            if (System.nanoTime() - deadlineNanos > -TimeUnit.MILLISECONDS.toNanos(AGAIN_AFTER_MILLIS)) {
+            if (System.nanoTime() - deadlineNanos > -TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
                 throw unknown != null ? unknown : refusal;
             }
             pause();
@@ -85,33 +85,33 @@ public final class JoinExchange {
      * Returns a "token expired" error if the token has expired by the local clock. Used only if no member is reachable,
      * because the cluster's clock is authoritative and this host's may be ahead.
      */
-    private Optional<Refusal> expired() {
+    private Optional<AgentException> expired() {
         Instant now = clock.instant();
         if (token.expires().getEpochSecond() == 0 || now.isBefore(token.expires())) {
             return Optional.empty();
         }
-        return Optional.of(new Refusal(
+        return Optional.of(new AgentException(
                 ExitCode.TOKEN,
                 "TOKEN_EXPIRED",
-                "Token " + token.id() + " expired " + Spans.text(Duration.between(token.expires(), now))
+                "Token " + token.id() + " expired " + ApproximateDuration.text(Duration.between(token.expires(), now))
                         + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
                 "No member was reachable, so the expiry was checked against this host's clock, which reads "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "."));
     }
 
-    private JoinGrant askOnce(Requests requests, Duration timeout) {
+    private JoinGrant sendOnce(Requests requests, Duration timeout) {
         try (Connected connected = new Endpoints(token, clock).connect(timeout)) {
             reached.accept(connected.endpoint());
-            return ask(connected, requests.at(clock.millis()));
-        } catch (HttpReply.LostException e) {
+            return send(connected, requests.at(clock.millis()));
+        } catch (AdminResponse.ResponseLostException e) {
             throw unknown(Connections.reason(e.reason()));
         } catch (IOException e) {
             throw unknown(Connections.reason(e));
         }
     }
 
-    private static Refusal unknown(String reason) {
-        return new Refusal(
+    private static AgentException unknown(String reason) {
+        return new AgentException(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",
                 "The connection was lost before the cluster responded (" + reason
@@ -119,8 +119,8 @@ public final class JoinExchange {
                 "Run the same command again: this node can reuse the token for 10 minutes.");
     }
 
-    private static JoinGrant ask(Connected member, JoinRequest request) throws IOException {
-        HttpReply reply = HttpReply.exchange(
+    private static JoinGrant send(Connected member, JoinRequest request) throws IOException {
+        AdminResponse reply = AdminResponse.exchange(
                 member.socket().getInputStream(),
                 member.socket().getOutputStream(),
                 member.endpoint().toString(),
@@ -129,7 +129,7 @@ public final class JoinExchange {
                 Json.write(request),
                 Map.of());
         if (!reply.isOk()) {
-            throw reply.refusal().orElseThrow(() -> new IOException("the error response has no details"));
+            throw reply.error().orElseThrow(() -> new IOException("the error response has no details"));
         }
         try {
             return Json.read(reply.body(), JoinGrant.class);
@@ -140,10 +140,10 @@ public final class JoinExchange {
 
     private static void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(AGAIN_AFTER_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(ExitCode.INTERRUPTED, "interrupted while joining");
+            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while joining");
         }
     }
 }

@@ -65,7 +65,7 @@ final class PinnedTrust extends X509ExtendedTrustManager {
         pinned = true;
         requireNode(chain[0]);
         ReloadingIdentity identity = new ReloadingIdentity(clock);
-        identity.believe(authorities);
+        identity.setTrustedCas(authorities);
         return identity.tls().trustManager();
     }
 

@@ -1,7 +1,7 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
@@ -60,18 +60,18 @@ final class Preconditions {
      * Runs all checks.
      *
      * @param memberId the member ID that the node was given in an earlier attempt; 0 for none
-     * @throws Refusal for the first check that fails
+     * @throws AgentException for the first check that fails
      */
     void require(CheckedRequest request, TokenRecord token, long memberId) {
-        requireGood(token, memberId, request);
+        requireUsableToken(token, memberId, request);
         requireVersion(request.version());
-        requireFree(request, memberId);
+        requireUniqueNameAndAddress(request, memberId);
         requireQuorum();
         requireClock(request.clockMillis());
         requireDisk(request.diskFreeBytes());
     }
 
-    private void requireGood(TokenRecord token, long memberId, CheckedRequest request) {
+    private void requireUsableToken(TokenRecord token, long memberId, CheckedRequest request) {
         Instant now = clock.instant();
         String again = " Create a new one: " + Suggestion.on("a member", "add-node");
         if (memberId != 0 && !token.isRevoked()) {
@@ -81,14 +81,14 @@ final class Preconditions {
             // report clock skew first: with skewed clocks a new token might expire too
             requireClock(request.clockMillis());
             Duration ago = Duration.between(Instant.ofEpochSecond(token.notAfter()), now);
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_EXPIRED",
-                    "Token " + token.id() + " expired " + Spans.text(ago) + " ago." + again,
+                    "Token " + token.id() + " expired " + ApproximateDuration.text(ago) + " ago." + again,
                     "");
         }
         if (token.isRevoked()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_REVOKED",
                     "Token " + token.id() + " was revoked at " + timeOfDay(token.revokedAt()) + "." + again,
@@ -98,7 +98,7 @@ final class Preconditions {
             throw used(token, again);
         }
         if (token.name() != null && !token.name().equals(request.name())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_NAME",
                     "Token " + token.id() + " is restricted to the node name " + token.name()
@@ -107,10 +107,10 @@ final class Preconditions {
         }
     }
 
-    private static Refusal used(TokenRecord token, String again) {
+    private static AgentException used(TokenRecord token, String again) {
         TokenRecord.Use last = token.uses().get(token.uses().size() - 1);
         String by = last.name() + " (" + last.address() + ") at " + timeOfDay(last.at());
-        return new Refusal(
+        return new AgentException(
                 ExitCode.TOKEN,
                 "TOKEN_USED",
                 token.maxUses() == 1
@@ -125,8 +125,8 @@ final class Preconditions {
     }
 
     private void requireVersion(String theirs) {
-        if (!Versions.goTogether(theirs, version)) {
-            throw new Refusal(
+        if (!Versions.areCompatible(theirs, version)) {
+            throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
                     "Version " + theirs + " cannot join a cluster of version " + version
@@ -138,7 +138,7 @@ final class Preconditions {
                 .map(newcomer -> newcomer.minor() - cluster.minor())
                 .orElse(0);
         if (minors < 0 || minors > 1) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.VERSION_SKEW,
                     "VERSION_SKEW",
                     "Version " + theirs + " cannot join a cluster of version " + cluster
@@ -151,33 +151,33 @@ final class Preconditions {
         }
     }
 
-    private void requireFree(CheckedRequest request, long memberId) {
+    private void requireUniqueNameAndAddress(CheckedRequest request, long memberId) {
         for (Member member : members.all()) {
             if (member.id() != memberId) {
-                requireOther(request, member.name(), member.peerAddress().toString(), "a member");
+                requireNoConflict(request, member.name(), member.peerAddress().toString(), "a member");
             }
         }
-        for (Joining joining : new Newcomers(records).all()) {
+        for (PendingJoin joining : new PendingJoins(records).all()) {
             if (joining.id() != memberId) {
-                requireOther(request, joining.name(), joining.peerAddress(), "a node that is joining");
+                requireNoConflict(request, joining.name(), joining.peerAddress(), "a node that is joining");
             }
         }
     }
 
-    private static void requireOther(CheckedRequest request, String name, String address, String whose) {
+    private static void requireNoConflict(CheckedRequest request, String name, String address, String whose) {
         String hint = whose.equals("a member")
                 ? "Choose another name or address. If that member is permanently gone, remove it first: "
                         + Suggestion.on("a member", "remove-node " + name)
                 : "Choose another name or address, or wait until the other node's join has completed or timed out.";
         if (name.equals(request.name())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "NAME_TAKEN",
                     "The name " + name + " is taken by " + whose + " (" + address + ").",
                     hint);
         }
         if (address.equals(request.peerAddress().toString())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "ADDRESS_TAKEN",
                     "The address " + address + " is taken by " + whose + ", " + name + ".",
@@ -202,7 +202,7 @@ final class Preconditions {
             (here ? reachable : missing).add(voter.name());
         }
         if (2 * reachable.size() <= voters.size()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_LEADER,
                     "NO_QUORUM",
                     "No quorum: " + reachable.size() + " of " + voters.size() + " voters reachable ("
@@ -214,10 +214,10 @@ final class Preconditions {
     private void requireClock(long theirMillis) {
         long ahead = theirMillis - clock.millis();
         if (Math.abs(ahead) >= CLOCK_SKEW_MILLIS_MAX) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.PREFLIGHT,
                     "CLOCK_SKEW",
-                    "This host's clock is " + Spans.text(Duration.ofMillis(Math.abs(ahead)))
+                    "This host's clock is " + ApproximateDuration.text(Duration.ofMillis(Math.abs(ahead)))
                             + (ahead > 0 ? " ahead of" : " behind")
                             + " the cluster's. The limit is 5 s, because certificates and leases depend on the clock.",
                     "Correct the clock, for example with chrony or systemd-timesyncd, then join again.");
@@ -227,7 +227,7 @@ final class Preconditions {
     private void requireDisk(long freeBytes) {
         long needed = state.databaseBytes() + DISK_SPARE_BYTES;
         if (freeBytes < needed) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_DISK_SPACE",
                     "The cluster's data needs " + (needed >> 20)
@@ -241,16 +241,16 @@ final class Preconditions {
      * Returns the member ID that an earlier attempt with the same key and token was given, if that join is still
      * pending or completed recently; otherwise empty.
      */
-    Optional<Long> earlier(CheckedRequest request, TokenRecord token) {
+    Optional<Long> earlierMemberId(CheckedRequest request, TokenRecord token) {
         return token.useOf(request.keyHash())
                 .map(use -> Long.parseUnsignedLong(use.memberId(), 16))
-                .filter(id ->
-                        records.get(Joining.recordName(id)).isPresent() || (isRecent(token, request) && isMember(id)));
+                .filter(id -> records.get(PendingJoin.recordName(id)).isPresent()
+                        || (isRecent(token, request) && isMember(id)));
     }
 
     private boolean isRecent(TokenRecord token, CheckedRequest request) {
         long at = token.useOf(request.keyHash()).map(TokenRecord.Use::at).orElse(0L);
-        return clock.instant().getEpochSecond() - at <= Admissions.RETRY.toSeconds();
+        return clock.instant().getEpochSecond() - at <= Admissions.RETRY_WINDOW.toSeconds();
     }
 
     private boolean isMember(long id) {

@@ -62,7 +62,7 @@ public record TokenRecord(
     }
 
     /** Returns whether the token can still admit a node: it is not expired, revoked or used up. */
-    public boolean isGood(Instant now) {
+    public boolean isUsable(Instant now) {
         return !isExpired(now) && !isRevoked() && uses.size() < maxUses;
     }
 

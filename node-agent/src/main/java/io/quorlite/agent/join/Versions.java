@@ -12,7 +12,7 @@ final class Versions {
 
     private Versions() {}
 
-    static boolean goTogether(String one, String other) {
+    static boolean areCompatible(String one, String other) {
         Matcher left = NUMBERS.matcher(one);
         Matcher right = NUMBERS.matcher(other);
         if (!left.matches() || !right.matches()) {

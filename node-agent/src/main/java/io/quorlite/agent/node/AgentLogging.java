@@ -9,7 +9,7 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,22 +25,22 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
      * The JDK logger on which gRPC prints a stack trace for each stream that a client abandons with unread messages. It
      * is held in a field because the JDK discards unreferenced loggers along with their levels.
      */
-    private static final java.util.logging.Logger LEFT_STREAMS =
+    private static final java.util.logging.Logger GRPC_HANDLER_LOGGER =
             java.util.logging.Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 
     private static final String OUTPUT = "stderr";
 
     private static final class Output extends ConsoleAppender<ILoggingEvent> {
-        private volatile @Nullable BoundedLog file;
+        private volatile @Nullable RotatingLog file;
 
         @Override
         protected void writeOut(ILoggingEvent event) throws IOException {
             streamWriteLock.lock();
             try {
                 super.writeOut(event);
-                BoundedLog written = file;
+                RotatingLog written = file;
                 if (written != null) {
-                    written.wrote();
+                    written.rotateIfFull();
                 }
             } finally {
                 streamWriteLock.unlock();
@@ -49,9 +49,9 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     }
 
     /** A layout that delegates to the currently selected format, text or JSON. */
-    private static final class Form extends LayoutBase<ILoggingEvent> {
-        private final LogLine text = new LogLine();
-        private final LogObject json = new LogObject();
+    private static final class SwitchableLayout extends LayoutBase<ILoggingEvent> {
+        private final TextLogLayout text = new TextLogLayout();
+        private final JsonLogLayout json = new JsonLogLayout();
         private volatile boolean structured;
 
         @Override
@@ -67,20 +67,20 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         }
     }
 
-    private static final Form FORM = new Form();
+    private static final SwitchableLayout LAYOUT = new SwitchableLayout();
 
     /** Returns whether the log format is JSON, one object per line. */
     public static boolean isStructured() {
-        return FORM.structured;
+        return LAYOUT.structured;
     }
 
     /** Logs the error with which the node exits or fails to start. */
-    public static void lastWord(Refusal refusal, Throwable failure) {
+    public static void logFatal(AgentException refusal, Throwable failure) {
         LoggerFactory.getLogger(RunningNode.class)
                 .atError()
-                .setCause(failure instanceof Refusal ? null : failure)
+                .setCause(failure instanceof AgentException ? null : failure)
                 .addKeyValue("code", refusal.code())
-                .addKeyValue(LogObject.EXIT_CODE, refusal.exitCode().number())
+                .addKeyValue(JsonLogLayout.EXIT_CODE, refusal.exitCode().number())
                 .log(refusal.text());
     }
 
@@ -89,37 +89,37 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
      *
      * @param cluster empty if not yet known
      */
-    static void origin(String node, String cluster) {
-        FORM.json.origin(node, cluster);
+    static void setOrigin(String node, String cluster) {
+        LAYOUT.json.origin(node, cluster);
     }
 
     /**
      * Selects the configured log format.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if the configured format is invalid
+     * @throws io.quorlite.agent.refusal.AgentException if the configured format is invalid
      */
-    public static void setForm(Configuration configuration) {
-        FORM.structured = configuration.isLogStructured();
+    public static void setFormat(Configuration configuration) {
+        LAYOUT.structured = configuration.isLogStructured();
     }
 
     /**
      * Enables size-based rotation of {@code log} if this process's standard error is appended to that file, as it is
      * for a background node.
      */
-    static void bound(Path log) {
+    static void enableRotation(Path log) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
                 && context.getLogger("ROOT").getAppender(OUTPUT) instanceof Output output) {
-            output.file = BoundedLog.ofStandardError(log).orElse(null);
+            output.file = RotatingLog.ofStandardError(log).orElse(null);
         }
     }
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        FORM.setContext(context);
-        FORM.start();
+        LAYOUT.setContext(context);
+        LAYOUT.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setLayout(FORM);
+        encoder.setLayout(LAYOUT);
         encoder.start();
         Output appender = new Output();
         appender.setContext(context);
@@ -129,14 +129,14 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         appender.start();
         context.getLogger("ROOT").addAppender(appender);
         setLevel(context, Level.toLevel(System.getenv("NODE_AGENT_LOG_LEVEL"), Level.ERROR));
-        LEFT_STREAMS.setLevel(java.util.logging.Level.SEVERE);
+        GRPC_HANDLER_LOGGER.setLevel(java.util.logging.Level.SEVERE);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
     /**
      * Applies the configured log level.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if the configured level is invalid
+     * @throws io.quorlite.agent.refusal.AgentException if the configured level is invalid
      */
     static void setLevel(Configuration configuration) {
         Level level = Level.toLevel(configuration.logLevel());

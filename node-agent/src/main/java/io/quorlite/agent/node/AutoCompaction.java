@@ -54,13 +54,13 @@ final class AutoCompaction implements AutoCloseable {
             } else if (left > 0) {
                 LockSupport.parkNanos(this, left);
             } else {
-                nextNanos = System.nanoTime() + plan.look().toNanos();
-                look(plan);
+                nextNanos = System.nanoTime() + plan.pollInterval().toNanos();
+                compactIfDue(plan);
             }
         }
     }
 
-    private void look(CompactionPlan plan) {
+    private void compactIfDue(CompactionPlan plan) {
         try {
             DatastoreStatus status = store.status();
             long revision = plan.due(System.nanoTime(), status.revision());

@@ -9,18 +9,18 @@ import java.util.Deque;
  * that a new leader already knows the age of each revision. Not thread-safe.
  */
 final class CompactionPlan {
-    private static final Duration REVISIONS_LOOK = Duration.ofMinutes(5);
+    private static final Duration REVISIONS_POLL_INTERVAL = Duration.ofMinutes(5);
     private static final long PERIOD_MAX_NANOS = Duration.ofHours(1).toNanos();
 
     /**
      * The number of polls per retention period. History is retained at most one poll interval longer than configured.
      */
-    private static final int LOOKS = 10;
+    private static final int POLLS_PER_PERIOD = 10;
 
-    private record Seen(long nanos, long revision) {}
+    private record Sample(long nanos, long revision) {}
 
     private final HistoryRetention retention;
-    private final Deque<Seen> seen = new ArrayDeque<>();
+    private final Deque<Sample> seen = new ArrayDeque<>();
 
     CompactionPlan(HistoryRetention retention) {
         this.retention = retention;
@@ -31,10 +31,10 @@ final class CompactionPlan {
     }
 
     /** Returns the interval at which to call {@link #due}. */
-    Duration look() {
+    Duration pollInterval() {
         return retention.time().isZero()
-                ? REVISIONS_LOOK
-                : Duration.ofNanos(Math.min(retention.time().toNanos(), PERIOD_MAX_NANOS) / LOOKS);
+                ? REVISIONS_POLL_INTERVAL
+                : Duration.ofNanos(Math.min(retention.time().toNanos(), PERIOD_MAX_NANOS) / POLLS_PER_PERIOD);
     }
 
     /**
@@ -46,7 +46,7 @@ final class CompactionPlan {
         if (retention.time().isZero()) {
             return Math.max(0, revision - retention.revisions());
         }
-        seen.add(new Seen(nowNanos, revision));
+        seen.add(new Sample(nowNanos, revision));
         long old = 0;
         while (nowNanos - seen.getFirst().nanos() >= retention.time().toNanos()) {
             old = seen.removeFirst().revision();

@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +22,13 @@ final class DirectoryOwner {
     /**
      * Checks that the current user owns the data in {@code folder}.
      *
-     * @throws Refusal if another user owns the data
+     * @throws AgentException if another user owns the data
      */
     static void require(DataFolder folder) throws IOException {
-        Optional<String> another = another(folder);
+        Optional<String> another = otherOwner(folder);
         if (another.isPresent()) {
             String owner = another.get();
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "ANOTHERS_NODE",
                     "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as "
@@ -42,7 +42,7 @@ final class DirectoryOwner {
      * Returns the name of the data's owner if that is another user. Returns empty if the current user owns the data,
      * there is no data yet, or the owner cannot be determined.
      */
-    static Optional<String> another(DataFolder folder) throws IOException {
+    static Optional<String> otherOwner(DataFolder folder) throws IOException {
         Path process = Path.of("/proc/self");
         Path data = Stream.of(folder.root().resolve("identity"), folder.config(), folder.root())
                 .filter(Files::exists)

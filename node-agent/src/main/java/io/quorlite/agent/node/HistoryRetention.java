@@ -1,9 +1,9 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.config.Configuration;
-import io.quorlite.agent.config.Durations;
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,7 +22,7 @@ record HistoryRetention(Duration time, long revisions) {
     /**
      * Reads the retention from a configuration.
      *
-     * @throws Refusal if a setting is invalid
+     * @throws AgentException if a setting is invalid
      */
     static HistoryRetention of(Configuration config) {
         return config.choice(Key.COMPACTION_MODE, "periodic", "revision").equals("periodic")
@@ -33,9 +33,9 @@ record HistoryRetention(Duration time, long revisions) {
     private static Duration time(Configuration config) {
         String text = config.text(Key.COMPACTION_RETENTION);
         // a bare number means hours, as in etcd
-        Duration time = Durations.parse(config.where(Key.COMPACTION_RETENTION), text, "h");
+        Duration time = DurationText.parse(config.where(Key.COMPACTION_RETENTION), text, "h");
         if (!time.isZero() && (time.toSeconds() < 1 || time.compareTo(TIME_MAX) > 0)) {
-            throw config.wrong(Key.COMPACTION_RETENTION, "must be 1s to 366d, or 0 for no compaction, not " + text);
+            throw config.invalid(Key.COMPACTION_RETENTION, "must be 1s to 366d, or 0 for no compaction, not " + text);
         }
         return time;
     }

@@ -23,7 +23,7 @@ final class LogText {
     static String printable(String text, String allowed) {
         StringBuilder printable = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
-            if (isSeen(c) || allowed.indexOf(c) >= 0) {
+            if (isPrintable(c) || allowed.indexOf(c) >= 0) {
                 printable.appendCodePoint(c);
             } else {
                 printable.append(String.format("\\u%04x", c));
@@ -38,7 +38,7 @@ final class LogText {
         text.codePoints().forEach(c -> {
             if (c == '"' || c == '\\') {
                 quoted.append('\\').appendCodePoint(c);
-            } else if (isSeen(c)) {
+            } else if (isPrintable(c)) {
                 quoted.appendCodePoint(c);
             } else {
                 for (char unit : Character.toChars(c)) {
@@ -49,7 +49,7 @@ final class LogText {
         return quoted.append('"').toString();
     }
 
-    private static boolean isSeen(int codePoint) {
+    private static boolean isPrintable(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,
                     Character.FORMAT, // includes bidirectional overrides

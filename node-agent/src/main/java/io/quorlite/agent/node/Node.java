@@ -2,11 +2,11 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.activity.ActivityLog;
 import io.quorlite.agent.activity.Event;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.admin.AdminRoutes;
 import io.quorlite.agent.admin.AdminServer;
 import io.quorlite.agent.admin.BackupRoute;
 import io.quorlite.agent.admin.BackupScheduleRoute;
-import io.quorlite.agent.admin.Caller.Access;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.LocalNode;
 import io.quorlite.agent.admin.NodeRecord;
@@ -16,15 +16,15 @@ import io.quorlite.agent.admin.Routes;
 import io.quorlite.agent.admin.RunningConfiguration;
 import io.quorlite.agent.admin.StatusPage;
 import io.quorlite.agent.admin.StatusSource;
-import io.quorlite.agent.backup.BackupKeeper;
+import io.quorlite.agent.backup.BackupScheduler;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.join.Admissions;
-import io.quorlite.agent.join.JoinKeeper;
-import io.quorlite.agent.pki.AuthorityRecords;
+import io.quorlite.agent.join.JoinReconciler;
+import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.EtcdCaller;
 import io.quorlite.agent.tracing.TraceSettings;
 import io.quorlite.agent.tracing.Traces;
@@ -65,7 +65,7 @@ final class Node implements AutoCloseable {
     private final StatusSource status;
     private final RunningConfiguration configuration;
     private final Routes routes;
-    private final CompletableFuture<Void> clusterOver;
+    private final CompletableFuture<Void> clusterReplaced;
     private final Deque<AutoCloseable> parts;
 
     private Node(
@@ -74,9 +74,9 @@ final class Node implements AutoCloseable {
             StatusSource status,
             RunningConfiguration configuration,
             Routes routes,
-            CompletableFuture<Void> clusterOver,
+            CompletableFuture<Void> clusterReplaced,
             Deque<AutoCloseable> parts) {
-        this.clusterOver = clusterOver;
+        this.clusterReplaced = clusterReplaced;
         this.store = store;
         this.status = status;
         this.server = server;
@@ -108,40 +108,42 @@ final class Node implements AutoCloseable {
         if (security != null) {
             security.requireCurrentCluster();
         }
-        Datastore store = opening(parts, Datastore.open(datastore(settings, folder, security)));
-        AgentLogging.origin(settings.name(), NodeRecord.hex(store.status().clusterId()));
-        UpgradeRemains.endWith(store, folder);
-        opening(parts, RunFiles.create(folder));
+        Datastore store = register(parts, Datastore.open(datastore(settings, folder, security)));
+        AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
+        UpgradeCleanup.deleteOnFinalize(store, folder);
+        register(parts, RunFiles.create(folder));
         if (security != null) {
-            opening(parts, security).begin(store);
+            register(parts, security).begin(store);
         }
         LocalNode local = local(settings, store, security);
-        StatusSource status = opening(parts, new StatusSource(local));
-        EtcdServer server = opening(parts, EtcdServer.start(store, etcd(settings, folder, security)));
+        StatusSource status = register(parts, new StatusSource(local));
+        EtcdServer server = register(parts, EtcdServer.start(store, etcd(settings, folder, security)));
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)
                 .ifPresent(tracing -> server.calls()
-                        .listener(opening(
-                                parts, Traces.start(tracing.endpoint(), tracing.samplesPerMillion(), origin(local)))));
+                        .listener(register(
+                                parts,
+                                Traces.start(
+                                        tracing.endpoint(), tracing.samplesPerMillion(), resourceAttributes(local)))));
         AdminRoutes.Secured secured = security == null || admissions == null
                 ? null
                 : new AdminRoutes.Secured(
-                        admissions, security.certificates(), opening(parts, security.rotation(store)));
-        BackupKeeper keeper = opening(
+                        admissions, security.certificates(), register(parts, security.rotation(store)));
+        BackupScheduler keeper = register(
                 parts,
-                BackupKeeper.start(
+                BackupScheduler.start(
                         store,
                         settings.name(),
                         folder.staging(),
                         BackupSettings.of(configuration, settings.dataDirectory())));
-        AutoCompaction compaction = opening(parts, AutoCompaction.start(store, HistoryRetention.of(configuration)));
+        AutoCompaction compaction = register(parts, AutoCompaction.start(store, HistoryRetention.of(configuration)));
         RunningConfiguration running = new RunningConfiguration(
-                configuration, again, changeable(store, keeper, compaction, settings.dataDirectory()));
+                configuration, again, reloadableSettings(store, keeper, compaction, settings.dataDirectory()));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), keeper::settings);
-        ActivityLog activity = opening(
+        ActivityLog activity = register(
                 parts, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         BackupRoute backups = new BackupRoute(
-                store, () -> activity.note(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
+                store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
                 .add("POST", BackupRoute.PATH, Access.OPERATE, backups::create)
                 .add("POST", BackupRoute.ETCD_PATH, Access.OPERATE, backups::createForEtcd)
@@ -151,26 +153,26 @@ final class Node implements AutoCloseable {
                 routes,
                 store,
                 folder.staging(),
-                revision -> activity.note(
+                revision -> activity.record(
                         Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
         StatusPage.add(routes, activity);
-        AdminServer admin = opening(parts, new AdminServer(routes));
+        AdminServer admin = register(parts, new AdminServer(routes));
         CompletableFuture<Void> over = new CompletableFuture<>();
         if (security != null && admissions != null) {
-            over = opening(parts, security.watchOldCluster(store)).over();
-            JoinKeeper joining = opening(parts, security.joinKeeper(store, admissions));
+            over = register(parts, security.watchOldCluster(store)).replaced();
+            JoinReconciler joining = register(parts, security.joinKeeper(store, admissions));
             joining.start();
             admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);
             NodeRecord known = new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
             String domain = settings.failureDomain();
-            opening(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
+            register(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
         admin.listen(folder.adminSocket()); // last, so that a reachable socket means everything has started
         return new Node(store, server, status, running, routes, over, parts);
     }
 
     /** Returns the OpenTelemetry resource attributes that identify this node. */
-    private static Map<String, String> origin(LocalNode node) {
+    private static Map<String, String> resourceAttributes(LocalNode node) {
         return Map.of(
                 "service.name", "quorlite",
                 "service.namespace", NodeRecord.hex(node.store().status().clusterId()),
@@ -179,11 +181,11 @@ final class Node implements AutoCloseable {
     }
 
     /** Returns the settings that can change without a restart, each with the action that applies it. */
-    private static Map<Key, Consumer<Configuration>> changeable(
-            Datastore store, BackupKeeper keeper, AutoCompaction compaction, Path dataDirectory) {
+    private static Map<Key, Consumer<Configuration>> reloadableSettings(
+            Datastore store, BackupScheduler keeper, AutoCompaction compaction, Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
         changeable.put(Key.LOG_LEVEL, AgentLogging::setLevel);
-        changeable.put(Key.LOG_FORMAT, AgentLogging::setForm);
+        changeable.put(Key.LOG_FORMAT, AgentLogging::setFormat);
         changeable.put(Key.QUOTA, settings -> store.quotaBytes(settings.size(Key.QUOTA)));
         changeable.put(Key.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
         for (Key key : HistoryRetention.KEYS) {
@@ -195,7 +197,7 @@ final class Node implements AutoCloseable {
         return changeable;
     }
 
-    private static <T extends AutoCloseable> T opening(Deque<AutoCloseable> parts, T part) {
+    private static <T extends AutoCloseable> T register(Deque<AutoCloseable> parts, T part) {
         parts.push(part);
         return part;
     }
@@ -223,7 +225,7 @@ final class Node implements AutoCloseable {
                 store.system(),
                 store.membership(),
                 security == null ? null : security.clientContext(),
-                () -> security == null ? null : security.certificateEnd(),
+                () -> security == null ? null : security.certificateExpiry(),
                 Node::exitSoon);
     }
 
@@ -231,7 +233,7 @@ final class Node implements AutoCloseable {
         return security == null
                 ? ActivityLog.Certificates.NONE
                 : new ActivityLog.Certificates(
-                        security::certificateEnd, () -> new AuthorityRecords(store.system()).names());
+                        security::certificateExpiry, () -> new CaRecords(store.system()).names());
     }
 
     private static EtcdServerConfig etcd(NodeSettings settings, DataFolder folder, @Nullable Security security)
@@ -280,7 +282,7 @@ final class Node implements AutoCloseable {
      * must exit.
      */
     CompletableFuture<?> ended() {
-        return CompletableFuture.anyOf(store.terminated(), clusterOver);
+        return CompletableFuture.anyOf(store.terminated(), clusterReplaced);
     }
 
     /** Returns the cluster's status. Blocks until every member has responded or timed out. */

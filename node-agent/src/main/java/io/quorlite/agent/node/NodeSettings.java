@@ -7,8 +7,8 @@ import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.tracing.TraceSettings;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -68,15 +68,15 @@ public record NodeSettings(
     public static final int ADMIN_PORT = 2382;
 
     /** The smallest allowed request size limit. The agent's own commands need this much. */
-    private static final long REQUEST_BYTES_LEAST = 64 << 10;
+    private static final long REQUEST_LIMIT_MIN = 64 << 10;
 
     /**
      * The largest allowed request size limit. Every member can forward a request of this size, regardless of its own
      * limit.
      */
-    private static final long REQUEST_BYTES_MOST = 10 << 20;
+    private static final long REQUEST_LIMIT_MAX = 10 << 20;
 
-    private static final long OPERATIONS_MOST = 100_000;
+    private static final long OPERATIONS_LIMIT_MAX = 100_000;
 
     /** Matches {@code *} or an origin as browsers send it, without a path. */
     private static final Pattern ORIGIN = Pattern.compile("\\*|https?://[^/\\s]+");
@@ -85,7 +85,7 @@ public record NodeSettings(
      * Reads and validates the settings.
      *
      * @param initialCluster the members of a static cluster; empty for none
-     * @throws Refusal if the settings are invalid, contradictory or unsafe
+     * @throws AgentException if the settings are invalid, contradictory or unsafe
      */
     public static NodeSettings of(
             Configuration config, Path dataDirectory, String initialCluster, String clusterToken) {
@@ -101,7 +101,7 @@ public record NodeSettings(
         }
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
         if (secured && !peers.isEmpty()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "--initial-cluster cannot be used with a node that was set up by init or join; add nodes"
                             + " to its cluster with join");
@@ -149,7 +149,7 @@ public record NodeSettings(
         NamedPeer self = peers.stream()
                 .filter(peer -> peer.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new AgentException(
                         ExitCode.USAGE,
                         "--name " + name + " is not in --initial-cluster " + initialCluster
                                 + ": the list must include this node's own name"));
@@ -179,7 +179,7 @@ public record NodeSettings(
         List<String> origins = config.texts(Key.CORS);
         for (String origin : origins) {
             if (!ORIGIN.matcher(origin).matches()) {
-                throw config.wrong(
+                throw config.invalid(
                         Key.CORS, "must be an origin such as https://ui.example.org, or *, not '" + origin + "'");
             }
         }
@@ -189,7 +189,7 @@ public record NodeSettings(
     private static Duration electionTimeout(Configuration config) {
         Duration timeout = config.duration(Key.ELECTION_TIMEOUT);
         if (timeout.toMillis() < 50 || timeout.toMillis() > 50_000) {
-            throw config.wrong(Key.ELECTION_TIMEOUT, "must be 50 to 50000 milliseconds, not " + timeout.toMillis());
+            throw config.invalid(Key.ELECTION_TIMEOUT, "must be 50 to 50000 milliseconds, not " + timeout.toMillis());
         }
         return timeout;
     }
@@ -197,7 +197,7 @@ public record NodeSettings(
     private static Duration watchProgressInterval(Configuration config) {
         Duration interval = config.duration(Key.WATCH_PROGRESS_INTERVAL);
         if (interval.compareTo(Duration.ofMillis(100)) < 0 || interval.compareTo(Duration.ofDays(1)) > 0) {
-            throw config.wrong(
+            throw config.invalid(
                     Key.WATCH_PROGRESS_INTERVAL,
                     "must be 100ms to 1d, not " + config.text(Key.WATCH_PROGRESS_INTERVAL));
         }
@@ -212,15 +212,15 @@ public record NodeSettings(
     private static long quota(Configuration config) {
         long bytes = config.size(Key.QUOTA);
         if (bytes <= 0) {
-            throw config.wrong(Key.QUOTA, "must be greater than 0, not " + config.text(Key.QUOTA));
+            throw config.invalid(Key.QUOTA, "must be greater than 0, not " + config.text(Key.QUOTA));
         }
         return bytes;
     }
 
     private static int requestBytesMax(Configuration config) {
         long bytes = config.size(Key.MAX_REQUEST_BYTES);
-        if (bytes < REQUEST_BYTES_LEAST || bytes > REQUEST_BYTES_MOST) {
-            throw config.wrong(
+        if (bytes < REQUEST_LIMIT_MIN || bytes > REQUEST_LIMIT_MAX) {
+            throw config.invalid(
                     Key.MAX_REQUEST_BYTES, "must be 64KiB to 10MiB, not " + config.text(Key.MAX_REQUEST_BYTES));
         }
         return (int) bytes;
@@ -228,8 +228,8 @@ public record NodeSettings(
 
     private static int operationsMax(Configuration config) {
         long operations = config.number(Key.MAX_TXN_OPS, 1);
-        if (operations > OPERATIONS_MOST) {
-            throw config.wrong(Key.MAX_TXN_OPS, "must be at most " + OPERATIONS_MOST + ", not " + operations);
+        if (operations > OPERATIONS_LIMIT_MAX) {
+            throw config.invalid(Key.MAX_TXN_OPS, "must be at most " + OPERATIONS_LIMIT_MAX + ", not " + operations);
         }
         return (int) operations;
     }
@@ -238,7 +238,7 @@ public record NodeSettings(
         try {
             return TokenSettings.parse(config.text(Key.AUTH_TOKEN));
         } catch (IllegalArgumentException e) {
-            throw config.wrong(Key.AUTH_TOKEN, String.valueOf(e.getMessage()));
+            throw config.invalid(Key.AUTH_TOKEN, String.valueOf(e.getMessage()));
         }
     }
 
@@ -248,7 +248,7 @@ public record NodeSettings(
         try {
             return new RoleTargets(voters, standbys);
         } catch (IllegalArgumentException e) {
-            throw config.wrong(
+            throw config.invalid(
                     String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).startsWith("voters")
                             ? Key.VOTERS
                             : Key.STANDBYS,

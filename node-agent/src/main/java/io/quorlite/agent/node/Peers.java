@@ -45,7 +45,7 @@ public record Peers(String clusterId, List<Peer> others) {
                 NodeRecord.hex(store.status().clusterId()),
                 store.members().stream()
                         .filter(member -> member.id() != self
-                                && revocations.deniedSince(member.id()).isEmpty())
+                                && revocations.revokedSince(member.id()).isEmpty())
                         .map(member -> peer(store, member))
                         .toList());
     }

@@ -2,7 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.admin.NodeRecord;
 import io.quorlite.agent.join.AttributeRecords;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;
@@ -51,7 +51,7 @@ final class Registration implements AutoCloseable {
 
     private void run() {
         try {
-            while (!isKnown()) {
+            while (!tryRegister()) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -60,7 +60,7 @@ final class Registration implements AutoCloseable {
     }
 
     /** Makes one registration attempt. Returns false if it should be retried. */
-    private boolean isKnown() throws InterruptedException {
+    private boolean tryRegister() throws InterruptedException {
         SystemRecords records = store.system();
         long id = store.status().replication().memberId();
         boolean member = store.members().stream().anyMatch(one -> one.id() == id);
@@ -76,7 +76,7 @@ final class Registration implements AutoCloseable {
                 new AttributeRecords(records).change(id, known -> known.in(failureDomain));
             }
             return true;
-        } catch (ExecutionException | TimeoutException | Refusal e) {
+        } catch (ExecutionException | TimeoutException | AgentException e) {
             LOG.debug("cannot record this node's admin address and version in the cluster yet; retrying", e);
             return store.terminated().isDone();
         }

@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,7 +21,7 @@ final class RunFiles implements AutoCloseable {
     static RunFiles create(DataFolder folder) throws IOException {
         Files.createDirectories(folder.run());
         Files.setPosixFilePermissions(folder.run(), PosixFilePermissions.fromString("rwxr-x---"));
-        Path elsewhere = folder.shortRunIfNeeded();
+        Path elsewhere = folder.fallbackSocketDirectoryIfNeeded();
         if (elsewhere != null) {
             createPrivate(elsewhere);
         }
@@ -42,7 +42,7 @@ final class RunFiles implements AutoCloseable {
         String permissions =
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS));
         if (!owner.equals(System.getProperty("user.name")) || !permissions.equals("rwx------")) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "Refused: the socket directory " + directory
                             + " must be private to the current user, but has owner " + owner + " and mode "
@@ -55,7 +55,7 @@ final class RunFiles implements AutoCloseable {
         Files.deleteIfExists(folder.adminSocket());
         Files.deleteIfExists(folder.etcdSocket());
         Files.deleteIfExists(folder.pid());
-        Path elsewhere = folder.shortRunIfNeeded();
+        Path elsewhere = folder.fallbackSocketDirectoryIfNeeded();
         if (elsewhere != null) {
             Files.deleteIfExists(elsewhere);
         }

@@ -4,9 +4,9 @@ import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.RunningConfiguration;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.IOException;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /** Runs a node in the foreground, from startup until a stop request or a fatal error. */
 public final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
-    private static final long LOOK_MILLIS = 20;
-    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
+    private static final long POLL_MILLIS = 20;
+    private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeSettings settings;
     private final Node node;
@@ -48,11 +48,11 @@ public final class RunningNode {
             NodeSettings settings, Configuration configuration, Supplier<Configuration> again, PrintWriter out)
             throws IOException, InterruptedException {
         AgentLogging.setLevel(configuration);
-        AgentLogging.origin(settings.name(), "");
-        JdkLog.join();
+        AgentLogging.setOrigin(settings.name(), "");
+        JdkLogBridge.install();
         DataFolder folder = new DataFolder(settings.dataDirectory());
-        AgentLogging.bound(folder.log());
-        DirectoryOwner.another(folder)
+        AgentLogging.enableRotation(folder.log());
+        DirectoryOwner.otherOwner(folder)
                 .ifPresent(owner -> LOG.warn(
                         "the data directory {} is owned by user {}, who may be unable to open the files that this"
                                 + " process writes",
@@ -60,7 +60,7 @@ public final class RunningNode {
                         owner));
         Node node = Node.start(settings, configuration, again);
         HeapSizer.start();
-        HangUp.on(() -> reload(node.configuration()));
+        SighupHandler.on(() -> reload(node.configuration()));
         return new RunningNode(settings, node, out).run();
     }
 
@@ -78,7 +78,7 @@ public final class RunningNode {
                                 change.state() == RunningConfiguration.State.APPLIED ? "applied" : "needs a restart");
             }
             LOG.info("configuration reloaded");
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             LOG.error("cannot reload the configuration, so the node keeps its current settings: {}", e.getMessage());
         }
     }
@@ -86,7 +86,7 @@ public final class RunningNode {
     private ExitCode run() throws InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         CompletableFuture<?> ended = node.ended();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopInOrder(stopped), "stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopped), "stop"));
         try {
             if (awaitReady(ended)) {
                 printReady();
@@ -97,7 +97,7 @@ public final class RunningNode {
             // The store has stopped itself and rejects all requests, so the process only has to exit.
             if (e.getCause() instanceof RemovedFromClusterException removed) {
                 LOG.error("node {} is stopping: {}", settings.name(), removed.getMessage());
-            } else if (e.getCause() instanceof Refusal refusal) {
+            } else if (e.getCause() instanceof AgentException refusal) {
                 LOG.error("node {} is stopping: {}", settings.name(), refusal.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {
                 // the store has already logged a one-line error
@@ -105,16 +105,16 @@ public final class RunningNode {
             } else {
                 LOG.error("node {} is stopping after a fatal error", settings.name(), e.getCause());
             }
-            return Diagnosis.exitCode(Objects.requireNonNullElse(e.getCause(), e));
+            return ErrorTranslator.exitCode(Objects.requireNonNullElse(e.getCause(), e));
         } finally {
             stopped.countDown();
         }
     }
 
-    private void stopInOrder(CountDownLatch stopped) {
+    private void stopGracefully(CountDownLatch stopped) {
         if (stopped.getCount() > 0) { // otherwise the node has already stopped itself
             LOG.info("node {} is stopping", settings.name());
-            node.store().handOver(HAND_OVER_MAX).join();
+            node.store().handOver(LEADER_TRANSFER_TIMEOUT).join();
         }
         node.close();
     }
@@ -126,22 +126,22 @@ public final class RunningNode {
     private boolean awaitReady(CompletableFuture<?> ended) throws InterruptedException {
         long nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         while (!ended.isDone()) {
-            if (node.isReady(LOOK_MILLIS * 50)) {
+            if (node.isReady(POLL_MILLIS * 50)) {
                 return true;
             }
             if (System.nanoTime() > nextWordNanos) {
-                say(String.format(
+                print(String.format(
                         "node %s is waiting for a leader: the cluster has %d members, and a quorum must be running",
                         settings.name(), node.store().members().size()));
                 nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return false;
     }
 
     /** Prints a message to standard output, or logs it if the log format is JSON. */
-    private void say(String words) {
+    private void print(String words) {
         if (AgentLogging.isStructured()) {
             LOG.atInfo().log(words);
         } else {
@@ -160,7 +160,7 @@ public final class RunningNode {
         String endpoint =
                 settings.listenClient().get(0).host() + ":" + node.server().port();
         String url = (settings.secured() ? "https://" : "http://") + endpoint;
-        say(String.format(
+        print(String.format(
                 Locale.ROOT,
                 "node %s is ready in %.1f s: etcd API on %s, data in %s, %d %s%s, tolerates %d %s",
                 settings.name(),

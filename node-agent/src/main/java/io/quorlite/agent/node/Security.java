@@ -1,23 +1,23 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.agent.admin.AdminCaller;
 import io.quorlite.agent.admin.AdminServer;
-import io.quorlite.agent.admin.Belongings;
-import io.quorlite.agent.admin.Caller;
+import io.quorlite.agent.admin.NodeCleanup;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.ClusterState;
-import io.quorlite.agent.join.JoinKeeper;
-import io.quorlite.agent.pki.AuthorityRecords;
-import io.quorlite.agent.pki.AuthorityRotation;
+import io.quorlite.agent.join.JoinReconciler;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.agent.pki.CaRotation;
 import io.quorlite.agent.pki.CertificateRole;
-import io.quorlite.agent.pki.ClusterAuthority;
+import io.quorlite.agent.pki.ClusterCa;
+import io.quorlite.agent.pki.KeyEncryptionKeys;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.pki.RenewalSettings;
-import io.quorlite.agent.pki.SealingKeys;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class Security implements AutoCloseable {
     private final NodeSettings settings;
     private final DataFolder folder;
     private final NodeSecurity certificates;
-    private volatile @Nullable AuthorityRecords authorities; // null until the datastore is open
+    private volatile @Nullable CaRecords authorities; // null until the datastore is open
 
     private Security(NodeSettings settings, DataFolder folder, NodeSecurity certificates) {
         this.settings = settings;
@@ -52,7 +52,7 @@ final class Security implements AutoCloseable {
 
     static Security open(NodeSettings settings, DataFolder folder) throws IOException {
         PkiDirectory directory = new PkiDirectory(folder.pki());
-        setAsideAnothers(folder, directory);
+        setAsideForeignCertificates(folder, directory);
         return new Security(settings, folder, NodeSecurity.open(directory, InstantSource.system()));
     }
 
@@ -60,7 +60,7 @@ final class Security implements AutoCloseable {
      * Moves the certificates aside if they belong to another cluster than the data. A recovery that created a new
      * cluster may have been interrupted before replacing them, and they would still give access to the old cluster.
      */
-    private static void setAsideAnothers(DataFolder folder, PkiDirectory directory) throws IOException {
+    private static void setAsideForeignCertificates(DataFolder folder, PkiDirectory directory) throws IOException {
         String data = folder.clusterId().orElse(null);
         String shown = directory.hasNode()
                 ? directory
@@ -95,13 +95,13 @@ final class Security implements AutoCloseable {
     /**
      * Checks that the cluster named in this node's certificate has not been replaced.
      *
-     * @throws Refusal if it was replaced by {@code recover force-single}
+     * @throws AgentException if it was replaced by {@code recover force-single}
      */
     void requireCurrentCluster() throws IOException {
         Optional<LeafIdentity> self = certificates.certificate().flatMap(LeafIdentity::of);
         if (self.isPresent()) {
             try {
-                OldCluster.requireCurrent(folder, self.get(), succession());
+                ReplacedClusterGuard.requireCurrent(folder, self.get(), succession());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted during startup", e);
@@ -113,19 +113,20 @@ final class Security implements AutoCloseable {
      * Creates the check with the peer TLS identity, which tolerates expired certificates. A node that was down for a
      * long time especially needs to detect a replacement.
      */
-    private Succession succession() {
-        return new Succession(AdminServer.context(certificates.peerSecurity().identity()));
+    private SplitBrainCheck succession() {
+        return new SplitBrainCheck(
+                AdminServer.context(certificates.peerSecurity().identity()));
     }
 
-    OldCluster watchOldCluster(Datastore store) throws IOException {
-        return OldCluster.watch(folder, store, succession());
+    ReplacedClusterGuard watchOldCluster(Datastore store) throws IOException {
+        return ReplacedClusterGuard.watch(folder, store, succession());
     }
 
     /**
      * Creates the cluster's CA and certificates if they do not exist yet, then starts following the PKI system records.
      */
     void begin(Datastore store) throws IOException {
-        ClusterAuthority given = given();
+        ClusterCa given = providedCa();
         if (!certificates.directory().hasNode() || given != null && !NodeSecurity.isSignedBy(given, store.system())) {
             DatastoreStatus status = store.status();
             LeafIdentity self =
@@ -137,22 +138,22 @@ final class Security implements AutoCloseable {
                 throw new IOException("cannot create the cluster's certificates", e);
             }
         }
-        GivenAuthority.forget(folder); // also deletes files left by an interrupted start
+        ProvidedCa.delete(folder); // also deletes files left by an interrupted start
         certificates.attach(store.system(), renewal());
-        store.membership().clearWithMember(new Belongings(store.system(), InstantSource.system()));
-        authorities = new AuthorityRecords(store.system());
+        store.membership().clearWithMember(new NodeCleanup(store.system(), InstantSource.system()));
+        authorities = new CaRecords(store.system());
     }
 
-    private @Nullable ClusterAuthority given() throws IOException {
+    private @Nullable ClusterCa providedCa() throws IOException {
         try {
-            return GivenAuthority.read(folder);
+            return ProvidedCa.read(folder);
         } catch (CertificateException e) {
             throw new IOException("cannot use the CA that was passed to init", e);
         }
     }
 
-    private SealingKeys keys(Datastore store) {
-        return new SealingKeys(certificates.directory(), store.system());
+    private KeyEncryptionKeys keys(Datastore store) {
+        return new KeyEncryptionKeys(certificates.directory(), store.system());
     }
 
     /**
@@ -172,8 +173,8 @@ final class Security implements AutoCloseable {
                 InstantSource.system());
     }
 
-    JoinKeeper joinKeeper(Datastore store, Admissions admissions) {
-        return new JoinKeeper(
+    JoinReconciler joinKeeper(Datastore store, Admissions admissions) {
+        return new JoinReconciler(
                 store.system(),
                 store.membership(),
                 ClusterState.of(store),
@@ -182,8 +183,8 @@ final class Security implements AutoCloseable {
     }
 
     /** Starts the task that advances a CA rotation while this node is the leader. */
-    AuthorityRotation rotation(Datastore store) {
-        AuthorityRotation rotation = new AuthorityRotation(
+    CaRotation rotation(Datastore store) {
+        CaRotation rotation = new CaRotation(
                 store.system(),
                 store.membership(),
                 keys(store),
@@ -193,7 +194,7 @@ final class Security implements AutoCloseable {
         return rotation;
     }
 
-    @Nullable Instant certificateEnd() {
+    @Nullable Instant certificateExpiry() {
         return certificates
                 .certificate()
                 .map(certificate -> certificate.getNotAfter().toInstant())
@@ -201,22 +202,23 @@ final class Security implements AutoCloseable {
     }
 
     /** Identifies the admin API caller that presented this certificate. */
-    Caller caller(X509Certificate certificate, String address) {
+    AdminCaller caller(X509Certificate certificate, String address) {
         String refusal = certificates.adminCheck().refusal(certificate, 0);
         LeafIdentity identity = LeafIdentity.of(certificate).orElse(null);
         if (refusal != null || identity == null) {
             String problem = refusal == null ? "the certificate does not belong to this cluster" : refusal;
-            return new Caller(Caller.Kind.ANONYMOUS, "", address, problem);
+            return new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address, problem);
         }
-        Caller.Kind kind = identity.role() == CertificateRole.NODE ? Caller.Kind.NODE : Caller.Kind.ADMIN;
-        return new Caller(kind, identity.name(), address, "", keptBy(certificate, identity));
+        AdminCaller.Kind kind =
+                identity.role() == CertificateRole.NODE ? AdminCaller.Kind.NODE : AdminCaller.Kind.ADMIN;
+        return new AdminCaller(kind, identity.name(), address, "", owningMember(certificate, identity));
     }
 
-    private long keptBy(X509Certificate certificate, LeafIdentity identity) {
-        AuthorityRecords known = authorities;
+    private long owningMember(X509Certificate certificate, LeafIdentity identity) {
+        CaRecords known = authorities;
         return identity.role() == CertificateRole.NODE
                 ? identity.memberId()
-                : known == null ? 0 : known.keeperOf(certificate).orElse(0);
+                : known == null ? 0 : known.owningMember(certificate).orElse(0);
     }
 
     @Override

@@ -5,9 +5,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorlite.agent.admin.StatusPage;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +38,7 @@ public final class PageServer implements AutoCloseable {
      * The accepted Host headers, which prevent DNS rebinding. Any port is allowed, because the request may come through
      * a tunnel.
      */
-    private static final Pattern OWN_NAME = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
+    private static final Pattern LOOPBACK_HOST = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
 
     private static final int KEY_BYTES = 16;
     private static final Pattern ACTIVITY =
@@ -46,7 +46,7 @@ public final class PageServer implements AutoCloseable {
     private static final Set<String> START = Set.of("/", "/ui/");
 
     private final UnaryOperator<String> node;
-    private final String key = drawKey();
+    private final String key = generateKey();
     private final HttpServer server;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
         Thread thread = new Thread(task, "page");
@@ -75,7 +75,7 @@ public final class PageServer implements AutoCloseable {
             server.start();
             return page;
         } catch (IOException | IllegalArgumentException e) { // IllegalArgumentException: port out of range
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "PORT",
                     "Cannot serve the status page on " + HOST + ":" + port + ": " + e.getMessage() + ".",
@@ -83,7 +83,7 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    private static String drawKey() {
+    private static String generateKey() {
         byte[] secret = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(secret);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
@@ -97,24 +97,24 @@ public final class PageServer implements AutoCloseable {
         return "http://" + HOST + ":" + server.getAddress().getPort() + StatusPage.PATH + "#" + key;
     }
 
-    private record Answer(int status, String contentType, String text) {
-        static Answer json(String text) {
-            return new Answer(200, "application/json", text);
+    private record Response(int status, String contentType, String text) {
+        static Response json(String text) {
+            return new Response(200, "application/json", text);
         }
 
-        static Answer refused(int status, Refusal refusal) {
-            return new Answer(status, "application/json", Json.write(ErrorReply.of(refusal)));
+        static Response error(int status, AgentException refusal) {
+            return new Response(status, "application/json", Json.write(ErrorReply.of(refusal)));
         }
     }
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer;
+            Response answer;
             try {
-                answer = answer(exchange);
+                answer = respond(exchange);
             } catch (RuntimeException e) {
-                Refusal refusal = Diagnosis.refusal(e);
-                answer = Answer.refused(ErrorReply.of(refusal).status(), refusal);
+                AgentException refusal = ErrorTranslator.toAgentException(e);
+                answer = Response.error(ErrorReply.of(refusal).status(), refusal);
             }
             byte[] body = bytes(answer.text());
             Map.of(
@@ -133,15 +133,15 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    private Answer answer(HttpExchange exchange) throws IOException {
+    private Response respond(HttpExchange exchange) throws IOException {
         String host = exchange.getRequestHeaders().getFirst("Host");
-        if (host == null || !OWN_NAME.matcher(host).matches()) {
+        if (host == null || !LOOPBACK_HOST.matcher(host).matches()) {
             return forbidden("the Host header must be 127.0.0.1, localhost or [::1]");
         }
         if (!exchange.getRequestMethod().equals("GET")) {
-            return Answer.refused(
+            return Response.error(
                     405,
-                    new Refusal(
+                    new AgentException(
                             ExitCode.USAGE,
                             "METHOD",
                             "the status page is read-only and accepts only GET requests",
@@ -149,21 +149,21 @@ public final class PageServer implements AutoCloseable {
         }
         String path = exchange.getRequestURI().getPath();
         if (START.contains(path)) {
-            return new Answer(302, "text/plain", "");
+            return new Response(302, "text/plain", "");
         }
         Optional<StatusPage.Part> part = StatusPage.part(path);
         if (part.isPresent()) {
-            return new Answer(200, part.get().contentType(), part.get().text());
+            return new Response(200, part.get().contentType(), part.get().text());
         }
         String asked = exchange.getRequestURI().toString();
         if (!asked.equals(StatusPage.STATUS) && !ACTIVITY.matcher(asked).matches()) {
-            return Answer.refused(404, new Refusal(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
+            return Response.error(404, new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {
             return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command"
                     + " printed, including the part after #");
         }
-        return Answer.json(node.apply(asked));
+        return Response.json(node.apply(asked));
     }
 
     private boolean hasKey(HttpExchange exchange) {
@@ -175,8 +175,8 @@ public final class PageServer implements AutoCloseable {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Answer forbidden(String why) {
-        return Answer.refused(403, new Refusal(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + why + ".", ""));
+    private static Response forbidden(String why) {
+        return Response.error(403, new AgentException(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + why + ".", ""));
     }
 
     @Override

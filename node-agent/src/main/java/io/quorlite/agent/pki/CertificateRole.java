@@ -13,11 +13,11 @@ public enum CertificateRole {
     /** An operator, accepted by the etcd API and the admin port. */
     ADMIN;
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     static Optional<CertificateRole> of(String word) {
-        return Arrays.stream(values()).filter(role -> role.word().equals(word)).findFirst();
+        return Arrays.stream(values()).filter(role -> role.label().equals(word)).findFirst();
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * allowed role. Thread-safe.
  */
 public final class ClientCheck implements CertificateCheck {
-    private static final Duration OUTLIVES = PeerIdentityCheck.OUTLIVES;
+    private static final Duration EXPIRY_GRACE = PeerIdentityCheck.EXPIRY_GRACE;
 
     private final LongSupplier clusterId;
     private final Set<CertificateRole> roles;
@@ -52,13 +52,13 @@ public final class ClientCheck implements CertificateCheck {
                     + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (!roles.contains(identity.role())) {
-            return "a certificate with the role " + identity.role().word() + " is not authorized on this port";
+            return "a certificate with the role " + identity.role().label() + " is not authorized on this port";
         }
         if (denyList.denies(certificate, identity)) {
             return "its certificate was revoked";
         }
         // The handshake rejects expired certificates. An established connection may outlive its certificate by an hour.
         Instant end = certificate.getNotAfter().toInstant();
-        return clock.instant().isAfter(end.plus(OUTLIVES)) ? "its certificate expired at " + end : null;
+        return clock.instant().isAfter(end.plus(EXPIRY_GRACE)) ? "its certificate expired at " + end : null;
     }
 }

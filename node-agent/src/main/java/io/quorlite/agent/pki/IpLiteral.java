@@ -54,7 +54,7 @@ public final class IpLiteral {
      * Returns the canonical form of {@code host}: an IP address as {@link #format} writes it, or a host name in lower
      * case.
      */
-    public static String normal(String host) {
+    public static String canonical(String host) {
         return parse(host).map(IpLiteral::format).orElseGet(() -> host.toLowerCase(Locale.ROOT));
     }
 

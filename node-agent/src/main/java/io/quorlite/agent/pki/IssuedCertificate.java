@@ -28,7 +28,7 @@ public record IssuedCertificate(
     static IssuedCertificate of(X509Certificate certificate, LeafIdentity identity, SpkiPin issuer, long keptBy) {
         return new IssuedCertificate(
                 DenyList.serial(certificate),
-                identity.role().word(),
+                identity.role().label(),
                 identity.name(),
                 identity.role() == CertificateRole.NODE ? LeafIdentity.hex(identity.memberId()) : null,
                 keptBy == 0 ? null : LeafIdentity.hex(keptBy),
@@ -37,12 +37,12 @@ public record IssuedCertificate(
                 certificate.getNotAfter().toInstant().getEpochSecond());
     }
 
-    public boolean isOver(Instant now) {
+    public boolean isExpired(Instant now) {
         return now.getEpochSecond() > notAfterSeconds;
     }
 
     /** Returns the change that stores this record. It must be committed before the certificate is used. */
-    SystemTxn.Change remembered() {
-        return new SystemTxn.Change(RECORDS + serial, RecordJson.write(this));
+    SystemTxn.Change recordChange() {
+        return new SystemTxn.Change(RECORDS + serial, PkiRecordJson.write(this));
     }
 }

@@ -18,7 +18,7 @@ import javax.crypto.KeyAgreement;
  *
  * @param holder the pin of the public key in the member's certificate
  * @param ephemeral the ephemeral public key, in Base64
- * @param sealedKey the key as encrypted by {@link SealedKey}, in Base64
+ * @param sealedKey the key as encrypted by {@link EncryptedKey}, in Base64
  */
 record KeyShare(String holder, String ephemeral, String sealedKey) {
     private static final String PURPOSE = "key share ";
@@ -27,8 +27,8 @@ record KeyShare(String holder, String ephemeral, String sealedKey) {
         KeyPair pair = LeafCertificates.newKeys();
         byte[] ephemeral = pair.getPublic().getEncoded();
         String name = SpkiPin.of(holder).toString();
-        Bytes sealed = SealedKey.seal(
-                agreed(pair.getPrivate(), holder, ephemeral),
+        Bytes sealed = EncryptedKey.encrypt(
+                deriveKey(pair.getPrivate(), holder, ephemeral),
                 secret.text().getBytes(StandardCharsets.US_ASCII),
                 PURPOSE + name);
         Base64.Encoder text = Base64.getEncoder();
@@ -44,10 +44,10 @@ record KeyShare(String holder, String ephemeral, String sealedKey) {
      *
      * @throws GeneralSecurityException if the share was encrypted for another key
      */
-    KeyEncryptionKey open(PrivateKey own) throws GeneralSecurityException {
+    KeyEncryptionKey decrypt(PrivateKey own) throws GeneralSecurityException {
         byte[] from = Base64.getDecoder().decode(ephemeral);
-        byte[] secret = SealedKey.open(
-                agreed(own, publicKey(from), from),
+        byte[] secret = EncryptedKey.decrypt(
+                deriveKey(own, publicKey(from), from),
                 Bytes.wrap(Base64.getDecoder().decode(sealedKey)),
                 PURPOSE + holder);
         return KeyEncryptionKey.parse(new String(secret, StandardCharsets.US_ASCII));
@@ -57,7 +57,7 @@ record KeyShare(String holder, String ephemeral, String sealedKey) {
         return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
     }
 
-    private static KeyEncryptionKey agreed(PrivateKey own, PublicKey other, byte[] ephemeral)
+    private static KeyEncryptionKey deriveKey(PrivateKey own, PublicKey other, byte[] ephemeral)
             throws GeneralSecurityException {
         KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
         agreement.init(own);

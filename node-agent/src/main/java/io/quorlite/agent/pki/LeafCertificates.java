@@ -40,7 +40,7 @@ public final class LeafCertificates {
 
     /**
      * How far a certificate's validity is backdated, for verifiers with slow clocks. This also helps clients that lack
-     * the {@link ReloadingTrust#NOT_YET} tolerance.
+     * the {@link ReloadingTrust#CLOCK_SKEW_TOLERANCE} tolerance.
      */
     static final Duration BACK_DATED = Duration.ofMinutes(15);
 
@@ -70,7 +70,7 @@ public final class LeafCertificates {
      * @param lifetime the validity period from {@code now}, capped at the CA's expiry
      */
     public static X509Certificate issue(
-            ClusterAuthority authority,
+            ClusterCa authority,
             PublicKey key,
             LeafIdentity identity,
             List<String> hosts,
@@ -87,7 +87,7 @@ public final class LeafCertificates {
                     Date.from(now.minus(BACK_DATED)),
                     Date.from(end.isBefore(authorityEnd) ? end : authorityEnd),
                     new X500NameBuilder(BCStyle.INSTANCE)
-                            .addRDN(BCStyle.OU, identity.role().word())
+                            .addRDN(BCStyle.OU, identity.role().label())
                             .addRDN(BCStyle.CN, identity.name())
                             .build(),
                     key);
@@ -119,8 +119,8 @@ public final class LeafCertificates {
         names.add(new GeneralName(GeneralName.uniformResourceIdentifier, identity.uri()));
         if (identity.role() == CertificateRole.NODE) {
             TreeSet<String> all = new TreeSet<>(List.of("localhost"));
-            hosts.forEach(host -> all.add(normalHost(host)));
-            String name = IpLiteral.normal(identity.name());
+            hosts.forEach(host -> all.add(canonicalHost(host)));
+            String name = IpLiteral.canonical(identity.name());
             if (isHost(name)) {
                 all.add(name);
             }
@@ -136,7 +136,7 @@ public final class LeafCertificates {
      * Returns whether a node certificate's subject alternative names include all of {@code hosts}. Always true for
      * other roles.
      */
-    static boolean isFor(X509Certificate certificate, List<String> hosts) {
+    static boolean coversHosts(X509Certificate certificate, List<String> hosts) {
         if (LeafIdentity.of(certificate).map(LeafIdentity::role).orElse(null) != CertificateRole.NODE) {
             return true;
         }
@@ -145,7 +145,7 @@ public final class LeafCertificates {
             List<String> named = names == null
                     ? List.of()
                     : names.stream()
-                            .map(entry -> IpLiteral.normal(String.valueOf(entry.get(1))))
+                            .map(entry -> IpLiteral.canonical(String.valueOf(entry.get(1))))
                             .toList();
             return named.containsAll(hosts);
         } catch (CertificateParsingException e) {
@@ -158,8 +158,8 @@ public final class LeafCertificates {
      *
      * @throws IllegalArgumentException if it is neither an IP address nor a host name that is valid in a certificate
      */
-    public static String normalHost(String host) {
-        String normal = IpLiteral.normal(host);
+    public static String canonicalHost(String host) {
+        String normal = IpLiteral.canonical(host);
         if (!isHost(normal)) {
             throw new IllegalArgumentException("neither an IP address nor a host name: '" + host + "'");
         }

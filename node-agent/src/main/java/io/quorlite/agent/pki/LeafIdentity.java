@@ -1,7 +1,7 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -34,8 +34,8 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
                     "a name must consist of 1 to 64 letters, digits, dots, hyphens or underscores, not '" + name + "'");
         }
         if ((role == CertificateRole.NODE) != (memberId != 0)) {
-            throw new IllegalArgumentException("invalid member ID " + hex(memberId) + " for " + role.word() + " " + name
-                    + ": it must be nonzero for a node and zero for other roles");
+            throw new IllegalArgumentException("invalid member ID " + hex(memberId) + " for " + role.label() + " "
+                    + name + ": it must be nonzero for a node and zero for other roles");
         }
     }
 
@@ -43,11 +43,11 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
      * Validates a name. Call this before creating anything with that name.
      *
      * @param source the option or setting that supplied the name, for the error message
-     * @throws Refusal if the name is not valid in a certificate
+     * @throws AgentException if the name is not valid in a certificate
      */
     public static void requireName(String source, String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NAME",
                     source + ": invalid name '" + name
@@ -86,7 +86,7 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
         String holder = form.group(3);
         String name = subjectPart(certificate, "CN").orElse("");
         boolean node = role == CertificateRole.NODE;
-        boolean whole = subjectPart(certificate, "OU").equals(Optional.of(role.word()))
+        boolean whole = subjectPart(certificate, "OU").equals(Optional.of(role.label()))
                 && NAME.matcher(name).matches()
                 && (node ? MEMBER.matcher(holder).matches() : holder.equals(name));
         if (!whole) {
@@ -100,7 +100,7 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
     }
 
     String uri() {
-        return "spiffe://" + hex(clusterId) + "/" + role.word() + "/"
+        return "spiffe://" + hex(clusterId) + "/" + role.label() + "/"
                 + (role == CertificateRole.NODE ? hex(memberId) : name);
     }
 

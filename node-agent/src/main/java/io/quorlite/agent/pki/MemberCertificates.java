@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * then mirrors the system records. Thread-safe; lookups take no lock.
  */
 final class MemberCertificates {
-    private volatile Map<String, NodeCertificate> told = Map.of();
+    private volatile Map<String, NodeCertificate> published = Map.of();
 
     /** Loads the cache from the system records, and reloads it after each change. */
     void follow(SystemRecords records) {
@@ -20,12 +20,12 @@ final class MemberCertificates {
     }
 
     private void read(SystemRecords records) {
-        told = NodeCertificate.all(records).stream()
+        published = NodeCertificate.all(records).stream()
                 .collect(Collectors.toUnmodifiableMap(NodeCertificate::memberId, Function.identity(), (a, b) -> b));
     }
 
     /** Returns the member's latest published certificate, or empty if it has published none or was removed. */
     Optional<NodeCertificate> of(long memberId) {
-        return Optional.ofNullable(told.get(LeafIdentity.hex(memberId)));
+        return Optional.ofNullable(published.get(LeafIdentity.hex(memberId)));
     }
 }

@@ -43,7 +43,7 @@ public record NodeCertificate(
                 DenyList.serial(shown.certificate()),
                 shown.certificate().getNotAfter().toInstant().getEpochSecond(),
                 SpkiPin.of(chain.get(chain.size() - 1)).toString(),
-                identity.believed().stream()
+                identity.trustedCas().stream()
                         .map(authority -> SpkiPin.of(authority).toString())
                         .sorted()
                         .toList(),
@@ -56,7 +56,7 @@ public record NodeCertificate(
      * Returns a copy that lists only the CAs in {@code pins}, whose private keys the member can decrypt. A CA must not
      * start signing before every member can decrypt its key.
      */
-    NodeCertificate opening(Set<String> pins) {
+    NodeCertificate limitedToCas(Set<String> pins) {
         List<String> ready = believed.stream().filter(pins::contains).toList();
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, ready, notBeforeSeconds, key);
     }
@@ -64,13 +64,13 @@ public record NodeCertificate(
     /** Returns the member's record exactly as stored, without filling in a missing start time. */
     static Optional<NodeCertificate> find(SystemRecords records, long memberId) {
         return records.get(RECORDS + LeafIdentity.hex(memberId))
-                .map(found -> RecordJson.read(found, NodeCertificate.class));
+                .map(found -> PkiRecordJson.read(found, NodeCertificate.class));
     }
 
     /** Returns the records of all members that have published one, including members that have since left. */
     public static List<NodeCertificate> all(SystemRecords records) {
         return records.list(RECORDS).stream()
-                .map(found -> RecordJson.read(found, NodeCertificate.class).withStart(records))
+                .map(found -> PkiRecordJson.read(found, NodeCertificate.class).withStart(records))
                 .toList();
     }
 
@@ -83,7 +83,7 @@ public record NodeCertificate(
             return this;
         }
         long start = records.get(IssuedCertificate.RECORDS + serial)
-                .map(found -> RecordJson.read(found, IssuedCertificate.class).notBeforeSeconds())
+                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class).notBeforeSeconds())
                 .orElse(notAfterSeconds);
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, believed, start, key);
     }
@@ -98,7 +98,7 @@ public record NodeCertificate(
         return Instant.ofEpochSecond(notBeforeSeconds);
     }
 
-    SystemTxn.Change told() {
-        return new SystemTxn.Change(RECORDS + memberId, RecordJson.write(this));
+    SystemTxn.Change recordChange() {
+        return new SystemTxn.Change(RECORDS + memberId, PkiRecordJson.write(this));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.pki;
 
-import io.quorlite.agent.pki.AuthorityRecords.Issue;
-import io.quorlite.agent.pki.AuthorityRecords.State;
+import io.quorlite.agent.pki.CaRecords.Issue;
+import io.quorlite.agent.pki.CaRecords.State;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemRecord;
@@ -56,8 +56,8 @@ public final class NodeSecurity implements AutoCloseable {
     public static NodeSecurity open(PkiDirectory directory, InstantSource clock) throws IOException {
         NodeSecurity security = new NodeSecurity(directory, clock);
         if (directory.hasNode()) {
-            security.identity.believe(directory.authorities());
-            security.show(directory
+            security.identity.setTrustedCas(directory.trustedCas());
+            security.present(directory
                     .credentials(CertificateRole.NODE)
                     .orElseThrow(() ->
                             new IOException("the node's certificate file was deleted while it was being loaded")));
@@ -65,13 +65,13 @@ public final class NodeSecurity implements AutoCloseable {
         return security;
     }
 
-    private void show(Credentials credentials) throws IOException {
+    private void present(Credentials credentials) throws IOException {
         LeafIdentity self = LeafIdentity.of(credentials.certificate())
                 .filter(found -> found.role() == CertificateRole.NODE)
                 .orElseThrow(() -> new IOException(
                         directory.certificatePath(CertificateRole.NODE) + " is not a node certificate"));
         clusterId = self.clusterId();
-        identity.show(credentials);
+        identity.setCredentials(credentials);
     }
 
     /**
@@ -101,12 +101,12 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** Returns this node's certificate, or empty if it has none yet. */
     public Optional<X509Certificate> certificate() {
-        return identity.shown().map(Credentials::certificate);
+        return identity.credentials().map(Credentials::certificate);
     }
 
     /** Returns the currently trusted CAs, including the issuer of this node's certificate. */
-    public List<X509Certificate> authorities() {
-        return identity.believed();
+    public List<X509Certificate> trustedCas() {
+        return identity.trustedCas();
     }
 
     /**
@@ -118,31 +118,29 @@ public final class NodeSecurity implements AutoCloseable {
      * @param authority a CA supplied by the user; null to generate one
      */
     public void initialise(
-            SystemRecords records, @Nullable ClusterAuthority authority, LeafIdentity self, RenewalSettings settings)
+            SystemRecords records, @Nullable ClusterCa authority, LeafIdentity self, RenewalSettings settings)
             throws IOException, CertificateException {
-        AuthorityRecords authorities = new AuthorityRecords(records);
+        CaRecords authorities = new CaRecords(records);
         if (directory.hasKeyEncryptionKey()) {
             // adopt the key of a CA that had only just become the signer
-            var unused = new SealingKeys(directory, records).keep();
+            var unused = new KeyEncryptionKeys(directory, records).storeKeys();
         }
         KeyEncryptionKey kek = directory.keyEncryptionKey().orElse(null);
         if (kek == null) {
             kek = KeyEncryptionKey.generate();
             directory.store(kek);
         }
-        boolean stands = authority == null ? authorities.isOpenedBy(kek) : isSignedBy(authority, authorities);
+        boolean stands = authority == null ? authorities.isDecryptableBy(kek) : isSignedBy(authority, authorities);
         if (authorities.signingPin().isEmpty() || !stands && isAlone(self, records)) {
-            recordAuthority(
-                    records,
-                    authority == null ? ClusterAuthority.create(self.clusterId(), clock.instant()) : authority,
-                    kek);
+            recordCa(records, authority == null ? ClusterCa.create(self.clusterId(), clock.instant()) : authority, kek);
         }
-        believeAgain(self, records);
-        directory.storeAuthorities(authorities.believed());
-        identity.believe(authorities.believed());
+        liftRevocation(self, records);
+        directory.storeTrustedCas(authorities.trusted());
+        identity.setTrustedCas(authorities.trusted());
         issue(records, kek, LeafIdentity.client(self.clusterId(), CLIENT), self, settings);
         issue(records, kek, LeafIdentity.admin(self.clusterId(), ADMIN), self, settings);
-        show(issue(records, kek, self, self, settings)); // last: the node certificate marks the directory as complete
+        present(issue(
+                records, kek, self, self, settings)); // last: the node certificate marks the directory as complete
         LOG.info(
                 "cluster {} uses the CA {}",
                 LeafIdentity.hex(self.clusterId()),
@@ -153,11 +151,11 @@ public final class NodeSecurity implements AutoCloseable {
      * Lifts this member's revocation. A revoked member may be its cluster's only survivor, and as the first member of a
      * new cluster it must be able to admit nodes.
      */
-    private static void believeAgain(LeafIdentity self, SystemRecords records) throws IOException {
+    private static void liftRevocation(LeafIdentity self, SystemRecords records) throws IOException {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
         if (records.get(denied).isPresent()) {
             SystemTxn txn = new SystemTxn(List.of(), List.of(new SystemTxn.Change(denied, null)));
-            Waits.get(records.commit(txn), "lifting the first member's revocation");
+            DatastoreWaits.get(records.commit(txn), "lifting the first member's revocation");
         }
     }
 
@@ -167,22 +165,21 @@ public final class NodeSecurity implements AutoCloseable {
                 .allMatch(told -> told.memberId().equals(LeafIdentity.hex(self.memberId())));
     }
 
-    private static boolean isSignedBy(ClusterAuthority authority, AuthorityRecords authorities) {
+    private static boolean isSignedBy(ClusterCa authority, CaRecords authorities) {
         return authorities.signingPin().equals(Optional.of(authority.pin()));
     }
 
     /** Returns whether {@code authority} is the cluster's signing CA. */
-    public static boolean isSignedBy(ClusterAuthority authority, SystemRecords records) {
-        return isSignedBy(authority, new AuthorityRecords(records));
+    public static boolean isSignedBy(ClusterCa authority, SystemRecords records) {
+        return isSignedBy(authority, new CaRecords(records));
     }
 
     /** Records {@code authority} as the signing CA and deletes all other CA records. */
-    private static void recordAuthority(SystemRecords records, ClusterAuthority authority, KeyEncryptionKey kek)
-            throws IOException {
-        String name = AuthorityRecords.recordName(authority.pin());
+    private static void recordCa(SystemRecords records, ClusterCa authority, KeyEncryptionKey kek) throws IOException {
+        String name = CaRecords.recordName(authority.pin());
         List<Condition> unchanged = new ArrayList<>();
         List<SystemTxn.Change> changes = new ArrayList<>();
-        for (SystemRecord before : records.list(AuthorityRecords.AUTHORITIES)) {
+        for (SystemRecord before : records.list(CaRecords.AUTHORITIES)) {
             unchanged.add(new Condition(before.name(), before.version()));
             if (!before.name().equals(name)) {
                 changes.add(new SystemTxn.Change(before.name(), null));
@@ -191,8 +188,8 @@ public final class NodeSecurity implements AutoCloseable {
         if (records.get(name).isEmpty()) {
             unchanged.add(new Condition(name, 0));
         }
-        changes.add(new SystemTxn.Change(name, RecordJson.write(AuthorityRecords.sealed(authority, kek, State.SIGNS))));
-        Waits.get(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
+        changes.add(new SystemTxn.Change(name, PkiRecordJson.write(CaRecords.encrypted(authority, kek, State.SIGNS))));
+        DatastoreWaits.get(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
     }
 
     private Credentials issue(
@@ -203,9 +200,9 @@ public final class NodeSecurity implements AutoCloseable {
             RenewalSettings settings)
             throws IOException, CertificateException {
         KeyPair keys = LeafCertificates.newKeys();
-        Issue issue = new AuthorityRecords(records)
-                .issue(kek, keys.getPublic(), holder, self.memberId(), settings, clock.instant());
-        Waits.get(
+        Issue issue =
+                new CaRecords(records).issue(kek, keys.getPublic(), holder, self.memberId(), settings, clock.instant());
+        DatastoreWaits.get(
                 records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))),
                 "recording the certificate of " + holder.name());
         Credentials credentials = new Credentials(keys.getPrivate(), issue.chain());
@@ -218,12 +215,12 @@ public final class NodeSecurity implements AutoCloseable {
             KeyPair keys, List<X509Certificate> chain, List<X509Certificate> authorities, KeyEncryptionKey kek)
             throws IOException {
         directory.store(kek);
-        directory.storeAuthorities(authorities);
+        directory.storeTrustedCas(authorities);
         Credentials credentials = new Credentials(keys.getPrivate(), chain);
         directory.store(CertificateRole.NODE, credentials);
-        directory.forgetJoinKeys();
-        identity.believe(authorities);
-        show(credentials);
+        directory.deleteJoinKeys();
+        identity.setTrustedCas(authorities);
+        present(credentials);
     }
 
     /** Starts tracking revocations and trusted CAs in the system records, and starts automatic certificate renewal. */

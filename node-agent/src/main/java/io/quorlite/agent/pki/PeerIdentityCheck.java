@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * certificate.
  */
 public final class PeerIdentityCheck implements CertificateCheck {
-    static final Duration OUTLIVES = Duration.ofHours(1);
+    static final Duration EXPIRY_GRACE = Duration.ofHours(1);
 
     private final LongSupplier clusterId;
     private final DenyList denyList;
@@ -45,16 +45,18 @@ public final class PeerIdentityCheck implements CertificateCheck {
     @Override
     public @Nullable String refusal(X509Certificate certificate, long memberId) {
         String problem = identityProblem(certificate, memberId);
-        return problem == null && !isInForce(certificate, Duration.ZERO) ? dateProblem(certificate, memberId) : problem;
+        return problem == null && !isWithinValidity(certificate, Duration.ZERO)
+                ? dateProblem(certificate, memberId)
+                : problem;
     }
 
     @Override
     public @Nullable String refusalOfStanding(X509Certificate certificate, long memberId) {
         String problem = identityProblem(certificate, memberId);
-        if (problem != null || isInForce(certificate, OUTLIVES)) {
+        if (problem != null || isWithinValidity(certificate, EXPIRY_GRACE)) {
             return problem;
         }
-        Instant hourAgo = clock.instant().minus(OUTLIVES);
+        Instant hourAgo = clock.instant().minus(EXPIRY_GRACE);
         boolean justRenewed = members.of(memberId)
                 .map(newest ->
                         newest.notBefore().plus(LeafCertificates.BACK_DATED).isAfter(hourAgo))
@@ -62,10 +64,10 @@ public final class PeerIdentityCheck implements CertificateCheck {
         return justRenewed ? null : dateProblem(certificate, memberId);
     }
 
-    private boolean isInForce(X509Certificate certificate, Duration longer) {
+    private boolean isWithinValidity(X509Certificate certificate, Duration longer) {
         Instant now = clock.instant();
         return !now.isAfter(certificate.getNotAfter().toInstant().plus(longer))
-                && !now.plus(ReloadingTrust.NOT_YET)
+                && !now.plus(ReloadingTrust.CLOCK_SKEW_TOLERANCE)
                         .isBefore(certificate.getNotBefore().toInstant());
     }
 
@@ -96,7 +98,7 @@ public final class PeerIdentityCheck implements CertificateCheck {
                     + ", but this is cluster " + LeafIdentity.hex(clusterId.getAsLong());
         }
         if (identity.role() != CertificateRole.NODE) {
-            return "its certificate has the role " + identity.role().word()
+            return "its certificate has the role " + identity.role().label()
                     + ", but peer connections require a node certificate";
         }
         if (identity.memberId() != memberId) {

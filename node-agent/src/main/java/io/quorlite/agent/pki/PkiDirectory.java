@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 public final class PkiDirectory {
     private static final String AUTHORITIES = "ca.crt";
     private static final String KEK = "kek";
-    private static final String FURTHER_KEK = "kek-";
+    private static final String ROTATION_KEK_PREFIX = "kek-";
     private static final String JOIN_KEY = "join.key";
 
     private final Path directory;
@@ -58,7 +58,7 @@ public final class PkiDirectory {
      * {@code .crt}.
      */
     public Path certificatePath(CertificateRole role) {
-        return directory.resolve(role.word() + ".crt");
+        return directory.resolve(role.label() + ".crt");
     }
 
     /** Returns whether the directory contains a node certificate and the CA file. */
@@ -67,7 +67,7 @@ public final class PkiDirectory {
     }
 
     /** Returns the trusted CAs, or an empty list if the directory has none yet. */
-    public List<X509Certificate> authorities() throws IOException {
+    public List<X509Certificate> trustedCas() throws IOException {
         Path file = directory.resolve(AUTHORITIES);
         if (!Files.exists(file)) {
             return List.of();
@@ -79,7 +79,7 @@ public final class PkiDirectory {
         }
     }
 
-    public void storeAuthorities(List<X509Certificate> authorities) throws IOException {
+    public void storeTrustedCas(List<X509Certificate> authorities) throws IOException {
         write(AUTHORITIES, Pem.of(authorities), DurableFile.READABLE);
     }
 
@@ -104,7 +104,7 @@ public final class PkiDirectory {
     }
 
     private PrivateKey keyOf(CertificateRole role, PublicKey certified) throws IOException, CertificateException {
-        String name = role.word() + ".key";
+        String name = role.label() + ".key";
         Path next = directory.resolve(name + ".next");
         if (Files.exists(next)) {
             PrivateKey key = Pem.privateKey(Files.readString(next));
@@ -126,13 +126,13 @@ public final class PkiDirectory {
      * that the directory is writable.
      */
     void prepare(CertificateRole role, PrivateKey key) throws IOException {
-        write(role.word() + ".key.next", Pem.of(key), DurableFile.OWNER_ONLY);
+        write(role.label() + ".key.next", Pem.of(key), DurableFile.OWNER_ONLY);
     }
 
     public void store(CertificateRole role, Credentials credentials) throws IOException {
-        String key = role.word() + ".key";
+        String key = role.label() + ".key";
         prepare(role, credentials.key());
-        write(role.word() + ".crt", Pem.of(credentials.chain()), DurableFile.READABLE);
+        write(role.label() + ".crt", Pem.of(credentials.chain()), DurableFile.READABLE);
         DurableFile.rename(directory.resolve(key + ".next"), directory.resolve(key));
     }
 
@@ -147,9 +147,9 @@ public final class PkiDirectory {
         DurableFile.makePrivateDirectory(aside);
         for (CertificateRole role : CertificateRole.values()) {
             for (String suffix : List.of(".crt", ".key")) {
-                Path file = directory.resolve(role.word() + suffix);
+                Path file = directory.resolve(role.label() + suffix);
                 if (Files.exists(file)) {
-                    Files.move(file, aside.resolve(role.word() + suffix));
+                    Files.move(file, aside.resolve(role.label() + suffix));
                 }
             }
         }
@@ -159,12 +159,12 @@ public final class PkiDirectory {
     /** Deletes the files created by an abandoned first start, including the key-encryption keys. */
     public void clear() throws IOException {
         for (CertificateRole role : CertificateRole.values()) {
-            DurableFile.delete(directory.resolve(role.word() + ".crt"));
-            DurableFile.delete(directory.resolve(role.word() + ".key"));
-            DurableFile.delete(directory.resolve(role.word() + ".key.next"));
+            DurableFile.delete(directory.resolve(role.label() + ".crt"));
+            DurableFile.delete(directory.resolve(role.label() + ".key"));
+            DurableFile.delete(directory.resolve(role.label() + ".key.next"));
         }
         DurableFile.delete(directory.resolve(AUTHORITIES));
-        forgetFurtherKeys();
+        deleteRotationKeys();
         DurableFile.delete(directory.resolve(KEK));
     }
 
@@ -193,7 +193,7 @@ public final class PkiDirectory {
     List<KeyEncryptionKey> keyEncryptionKeys() throws IOException {
         List<KeyEncryptionKey> keys =
                 new ArrayList<>(keyEncryptionKey().stream().toList());
-        for (Path file : furtherKeys()) {
+        for (Path file : rotationKeys()) {
             try {
                 keys.add(KeyEncryptionKey.parse(Files.readString(file)));
             } catch (NoSuchFileException e) {
@@ -205,25 +205,26 @@ public final class PkiDirectory {
 
     /** Stores a CA's key-encryption key in its own {@code kek-*} file, unless that file exists. */
     void store(SpkiPin authority, KeyEncryptionKey kek) throws IOException {
-        String name = FURTHER_KEK + authority.hex().substring(0, 16);
+        String name = ROTATION_KEK_PREFIX + authority.hex().substring(0, 16);
         if (!Files.exists(directory.resolve(name))) {
             write(name, kek.text() + "\n", DurableFile.OWNER_ONLY);
         }
     }
 
     /** Deletes the {@code kek-*} files. Call once {@code kek} is the only key still needed. */
-    void forgetFurtherKeys() throws IOException {
-        for (Path file : furtherKeys()) {
+    void deleteRotationKeys() throws IOException {
+        for (Path file : rotationKeys()) {
             DurableFile.delete(directory.resolve(String.valueOf(file.getFileName())));
         }
     }
 
-    private List<Path> furtherKeys() throws IOException {
+    private List<Path> rotationKeys() throws IOException {
         if (!Files.exists(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).matches(FURTHER_KEK + "[0-9a-f]{16}"))
+            return files.filter(
+                            file -> String.valueOf(file.getFileName()).matches(ROTATION_KEK_PREFIX + "[0-9a-f]{16}"))
                     .toList();
         }
     }
@@ -248,7 +249,7 @@ public final class PkiDirectory {
     }
 
     /** Deletes the key that {@link #joinKeys} stored, which ends the join attempt. */
-    public void forgetJoinKeys() throws IOException {
+    public void deleteJoinKeys() throws IOException {
         DurableFile.delete(directory.resolve(JOIN_KEY));
     }
 

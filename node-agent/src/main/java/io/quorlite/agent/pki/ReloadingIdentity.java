@@ -37,20 +37,20 @@ public final class ReloadingIdentity {
         return peerTls;
     }
 
-    public void show(Credentials credentials) {
-        keys.show(credentials);
+    public void setCredentials(Credentials credentials) {
+        keys.setCredentials(credentials);
     }
 
-    public void believe(List<X509Certificate> authorities) {
-        trust.believe(authorities);
-        peerTrust.believe(authorities);
+    public void setTrustedCas(List<X509Certificate> authorities) {
+        trust.setTrustedCas(authorities);
+        peerTrust.setTrustedCas(authorities);
     }
 
-    public Optional<Credentials> shown() {
-        return keys.shown();
+    public Optional<Credentials> credentials() {
+        return keys.credentials();
     }
 
-    public List<X509Certificate> believed() {
-        return trust.believed();
+    public List<X509Certificate> trustedCas() {
+        return trust.trustedCas();
     }
 }

@@ -26,14 +26,14 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
 
     private long count;
 
-    synchronized void show(Credentials credentials) {
+    synchronized void setCredentials(Credentials credentials) {
         Generation newest = new Generation("generation-" + ++count, credentials);
         generations = Stream.concat(Stream.of(newest), generations.stream())
                 .limit(GENERATIONS_KEPT)
                 .toList();
     }
 
-    Optional<Credentials> shown() {
+    Optional<Credentials> credentials() {
         return generations.stream().findFirst().map(Generation::credentials);
     }
 

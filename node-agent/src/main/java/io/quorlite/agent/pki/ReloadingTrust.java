@@ -24,7 +24,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * A trust manager whose trusted CAs can be replaced at any time. It applies the JDK's checks (chain, validity, key
  * usage, and host name if the connection requires that), except that it tolerates clock skew by accepting a certificate
- * up to {@link #NOT_YET} before its start. If {@code datesCount} is false, a certificate is verified as of a time
+ * up to {@link #CLOCK_SKEW_TOLERANCE} before its start. If {@code checksDates} is false, a certificate is verified as of a time
  * within its validity period, and the caller must check the dates. Thread-safe.
  */
 final class ReloadingTrust extends X509ExtendedTrustManager {
@@ -32,22 +32,22 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
      * How early a certificate is accepted, in addition to its backdating, so that a clock that is ten minutes off does
      * not isolate a node.
      */
-    static final Duration NOT_YET = Duration.ofMinutes(15);
+    static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofMinutes(15);
 
     private final InstantSource clock;
-    private final boolean datesCount;
+    private final boolean checksDates;
     private volatile List<X509Certificate> authorities = List.of();
 
-    ReloadingTrust(InstantSource clock, boolean datesCount) {
+    ReloadingTrust(InstantSource clock, boolean checksDates) {
         this.clock = clock;
-        this.datesCount = datesCount;
+        this.checksDates = checksDates;
     }
 
-    void believe(List<X509Certificate> authorities) {
+    void setTrustedCas(List<X509Certificate> authorities) {
         this.authorities = List.copyOf(authorities);
     }
 
-    List<X509Certificate> believed() {
+    List<X509Certificate> trustedCas() {
         return authorities;
     }
 
@@ -85,10 +85,10 @@ final class ReloadingTrust extends X509ExtendedTrustManager {
                 .max(Instant::compareTo)
                 .orElse(now);
         if (latestStart.isAfter(now)) {
-            return !datesCount || latestStart.isBefore(now.plus(NOT_YET)) ? latestStart : now;
+            return !checksDates || latestStart.isBefore(now.plus(CLOCK_SKEW_TOLERANCE)) ? latestStart : now;
         }
         Instant end = chain.length == 0 ? now : chain[0].getNotAfter().toInstant();
-        return !datesCount && end.isBefore(now) ? end : now;
+        return !checksDates && end.isBefore(now) ? end : now;
     }
 
     @Override

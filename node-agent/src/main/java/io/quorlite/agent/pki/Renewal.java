@@ -1,6 +1,6 @@
 package io.quorlite.agent.pki;
 
-import io.quorlite.agent.pki.AuthorityRecords.Issue;
+import io.quorlite.agent.pki.CaRecords.Issue;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
@@ -39,33 +39,33 @@ final class Renewal implements AutoCloseable {
     private static final long RETRY_MILLIS_MAX = 60_000;
 
     /** The maximum retry backoff while the node's certificate is expired and clients cannot connect. */
-    private static final long RETRY_MILLIS_MAX_OVER = 2_000;
+    private static final long RETRY_MILLIS_MAX_IF_EXPIRED = 2_000;
 
     private static final long CLOSE_SECONDS_MAX = 10; // allows for a slow disk
 
-    static final Duration AUTHORITY_WARNING = Duration.ofDays(60);
+    static final Duration CA_EXPIRY_WARNING = Duration.ofDays(60);
 
     private final PkiDirectory directory;
     private final ReloadingIdentity identity;
     private final SystemRecords records;
-    private final AuthorityRecords authorities;
-    private final SealingKeys keys;
+    private final CaRecords authorities;
+    private final KeyEncryptionKeys keys;
     private final DenyList denyList;
     private final RenewalSettings settings;
     private final InstantSource clock;
     private final ScheduledExecutorService thread;
     /** Whether a check has been requested and has not started yet. One check covers all earlier record changes. */
-    private final AtomicBoolean asked = new AtomicBoolean();
+    private final AtomicBoolean checkRequested = new AtomicBoolean();
 
     /** Whether this member cannot yet decrypt some CA's key, because the leader has not created a key share for it. */
     private volatile boolean lacksKey;
 
     /** The next CA during the grace period of a rotation, if this member can decrypt its key. It issues client and admin certificates. */
-    private volatile Optional<ClusterAuthority> clientIssuer = Optional.empty();
+    private volatile Optional<ClusterCa> clientIssuer = Optional.empty();
 
     private long retryMillis = RETRY_MILLIS_MIN; // confined to the renewal thread
-    private @Nullable LocalDate authorityTold; // confined to the renewal thread
-    private String failureTold = ""; // confined to the renewal thread
+    private @Nullable LocalDate lastCaWarning; // confined to the renewal thread
+    private String lastLoggedFailure = ""; // confined to the renewal thread
     private @Nullable Future<?> next; // confined to the renewal thread
 
     Renewal(
@@ -78,8 +78,8 @@ final class Renewal implements AutoCloseable {
         this.directory = directory;
         this.identity = identity;
         this.records = records;
-        this.authorities = new AuthorityRecords(records);
-        this.keys = new SealingKeys(directory, records);
+        this.authorities = new CaRecords(records);
+        this.keys = new KeyEncryptionKeys(directory, records);
         this.denyList = denyList;
         this.settings = settings;
         this.clock = clock;
@@ -91,47 +91,50 @@ final class Renewal implements AutoCloseable {
     }
 
     void start() {
-        identity.shown().map(Credentials::certificate).filter(this::isOver).ifPresent(certificate -> {
-            LOG.warn(
-                    "this node's certificate expired at {}. It is renewed as soon as the cluster has a"
-                            + " leader. Until then clients cannot connect; other members still accept the certificate,"
-                            + " unless their version strictly enforces expiry",
-                    certificate.getNotAfter().toInstant());
-        });
-        lookNow();
-        records.listen(this::authoritiesMayHaveChanged);
+        identity.credentials()
+                .map(Credentials::certificate)
+                .filter(this::isExpired)
+                .ifPresent(certificate -> {
+                    LOG.warn(
+                            "this node's certificate expired at {}. It is renewed as soon as the cluster has a"
+                                    + " leader. Until then clients cannot connect; other members still accept the certificate,"
+                                    + " unless their version strictly enforces expiry",
+                            certificate.getNotAfter().toInstant());
+                });
+        checkNow();
+        records.listen(this::onRecordsChanged);
     }
 
     /** Requests a check if the CA records no longer match this node's state. Runs on the apply thread. */
-    private void authoritiesMayHaveChanged() {
-        boolean same = believedHere().equals(Set.copyOf(authorities.believed()))
-                && identity.shown().map(this::isOfSigningAuthority).orElse(true)
-                && clientIssuer.map(ClusterAuthority::pin).equals(AuthorityRotation.issuerDuringGrace(records))
+    private void onRecordsChanged() {
+        boolean same = locallyTrustedCas().equals(Set.copyOf(authorities.trusted()))
+                && identity.credentials().map(this::isIssuedBySigningCa).orElse(true)
+                && clientIssuer.map(ClusterCa::pin).equals(CaRotation.issuerDuringGrace(records))
                 && !lacksKey;
-        if (!same && asked.compareAndSet(false, true)) {
-            lookNow();
+        if (!same && checkRequested.compareAndSet(false, true)) {
+            checkNow();
         }
     }
 
-    private void lookNow() {
+    private void checkNow() {
         try {
-            thread.execute(this::lookRegularly);
+            thread.execute(this::checkAndReschedule);
         } catch (RejectedExecutionException e) {
             LOG.debug("closed", e);
         }
     }
 
-    private Set<X509Certificate> believedHere() {
-        return Set.copyOf(identity.believed());
+    private Set<X509Certificate> locallyTrustedCas() {
+        return Set.copyOf(identity.trustedCas());
     }
 
     /** Schedules the next check, replacing any that is already scheduled. Call on the renewal thread. */
-    private void lookAfter(long millis) {
+    private void scheduleCheck(long millis) {
         if (next != null) {
             next.cancel(false);
         }
         try {
-            next = thread.schedule(this::lookRegularly, millis, TimeUnit.MILLISECONDS);
+            next = thread.schedule(this::checkAndReschedule, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("closed", e);
         }
@@ -141,35 +144,35 @@ final class Renewal implements AutoCloseable {
      * Runs a check and schedules the next one. A failed check is retried soon with backoff, because a joining node's
      * first check may run before it can reach the cluster.
      */
-    private void lookRegularly() {
-        asked.set(false);
+    private void checkAndReschedule() {
+        checkRequested.set(false);
         long intervalMillis = settings.interval().toMillis();
-        if (lookAndLog()) {
+        if (checkAndLog()) {
             retryMillis = RETRY_MILLIS_MIN;
-            lookAfter(intervalMillis);
+            scheduleCheck(intervalMillis);
         } else {
-            boolean over = identity.shown()
+            boolean over = identity.credentials()
                     .map(Credentials::certificate)
-                    .filter(this::isOver)
+                    .filter(this::isExpired)
                     .isPresent();
-            lookAfter(Math.min(intervalMillis, retryMillis));
-            retryMillis = Math.min(over ? RETRY_MILLIS_MAX_OVER : RETRY_MILLIS_MAX, 2 * retryMillis);
+            scheduleCheck(Math.min(intervalMillis, retryMillis));
+            retryMillis = Math.min(over ? RETRY_MILLIS_MAX_IF_EXPIRED : RETRY_MILLIS_MAX, 2 * retryMillis);
         }
     }
 
-    private boolean isOver(X509Certificate certificate) {
+    private boolean isExpired(X509Certificate certificate) {
         return clock.instant().isAfter(certificate.getNotAfter().toInstant());
     }
 
-    private boolean lookAndLog() {
+    private boolean checkAndLog() {
         try {
-            look();
-            failureTold = "";
+            check();
+            lastLoggedFailure = "";
             return true;
         } catch (IOException e) {
             String failure = String.valueOf(e.getMessage());
-            if (!failure.equals(failureTold)) { // log each error once, so that a long outage produces one line
-                failureTold = failure;
+            if (!failure.equals(lastLoggedFailure)) { // log each error once, so that a long outage produces one line
+                lastLoggedFailure = failure;
                 LOG.info("the certificate renewal check failed and will be retried: {}", failure);
             }
         } catch (CertificateException | RuntimeException e) {
@@ -181,17 +184,18 @@ final class Renewal implements AutoCloseable {
     /**
      * Updates the trusted CAs, renews due certificates, publishes this node's certificate and prunes expired records.
      */
-    synchronized void look() throws IOException, CertificateException {
+    synchronized void check() throws IOException, CertificateException {
         // The local records may be stale, for example at startup, and a dropped CA must not become trusted again.
-        Waits.get(records.sync(), "reading the cluster metadata");
-        believe(authorities.believed());
-        warnOfAuthority();
-        Set<String> opened = keepKeys(); // before renewal: the key share is encrypted for the current certificate's key
+        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        updateTrustedCas(authorities.trusted());
+        warnOfCaExpiry();
+        Set<String> opened =
+                storeKeys(); // before renewal: the key share is encrypted for the current certificate's key
         IOException failure = renew(this::isDue);
-        tell(opened);
-        List<SystemTxn.Change> forgotten = new Revocations(records, clock).forgotten();
+        publish(opened);
+        List<SystemTxn.Change> forgotten = new Revocations(records, clock).expiredDeletions();
         if (!forgotten.isEmpty()) {
-            Waits.get(
+            DatastoreWaits.get(
                     records.commit(new SystemTxn(List.of(), forgotten)),
                     "deleting the records of expired certificates");
         }
@@ -201,19 +205,19 @@ final class Renewal implements AutoCloseable {
     }
 
     synchronized void renewAll() throws IOException, CertificateException {
-        Waits.get(records.sync(), "reading the cluster metadata");
-        Set<String> opened = keepKeys();
+        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        Set<String> opened = storeKeys();
         IOException failure = renew(credentials -> true);
-        tell(opened);
+        publish(opened);
         if (failure != null) {
             throw failure;
         }
     }
 
-    private Set<String> keepKeys() throws IOException, CertificateException {
-        Set<String> opened = keys.keep();
-        lacksKey = opened.size() < authorities.believed().size();
-        SpkiPin next = AuthorityRotation.issuerDuringGrace(records).orElse(null);
+    private Set<String> storeKeys() throws IOException, CertificateException {
+        Set<String> opened = keys.storeKeys();
+        lacksKey = opened.size() < authorities.trusted().size();
+        SpkiPin next = CaRotation.issuerDuringGrace(records).orElse(null);
         clientIssuer = next == null ? Optional.empty() : authorities.open(next, directory.keyEncryptionKeys());
         return opened;
     }
@@ -229,7 +233,8 @@ final class Renewal implements AutoCloseable {
                 renew(role, due);
             } catch (IOException | CertificateException e) {
                 if (failure == null) {
-                    failure = new IOException("cannot renew the " + role.word() + " certificate: " + e.getMessage(), e);
+                    failure =
+                            new IOException("cannot renew the " + role.label() + " certificate: " + e.getMessage(), e);
                 } else {
                     failure.addSuppressed(e);
                 }
@@ -247,16 +252,16 @@ final class Renewal implements AutoCloseable {
                 throw e; // the node is stopping; the files are not at fault
             }
             LOG.warn("issuing a new key and certificate because the existing files are unusable: {}", e.getMessage());
-            issueAnew(role);
+            issueMissing(role);
             return;
         }
         if (credentials.isEmpty()) {
             if (role != CertificateRole.NODE) {
-                issueAnew(role);
+                issueMissing(role);
             }
         } else if (due.test(credentials.get())) {
             issue(LeafIdentity.of(credentials.get().certificate())
-                    .orElseThrow(() -> new CertificateException(role.word() + ".crt was not issued by this cluster")));
+                    .orElseThrow(() -> new CertificateException(role.label() + ".crt was not issued by this cluster")));
         }
     }
 
@@ -264,26 +269,26 @@ final class Renewal implements AutoCloseable {
      * Publishes this node's certificate and trusted CAs in the system records. CA rotation waits for this record, and
      * {@code certs status} displays it.
      */
-    private void tell(Set<String> opened) throws IOException {
-        Credentials shown = identity.shown().orElse(null);
+    private void publish(Set<String> opened) throws IOException {
+        Credentials shown = identity.credentials().orElse(null);
         LeafIdentity self = self().orElse(null);
         if (shown == null || self == null) {
             return;
         }
-        NodeCertificate now = NodeCertificate.of(self, identity, shown).opening(opened);
+        NodeCertificate now = NodeCertificate.of(self, identity, shown).limitedToCas(opened);
         if (!NodeCertificate.find(records, self.memberId()).equals(Optional.of(now))) {
-            Waits.get(
-                    records.commit(new SystemTxn(List.of(), List.of(now.told()))),
+            DatastoreWaits.get(
+                    records.commit(new SystemTxn(List.of(), List.of(now.recordChange()))),
                     "publishing this node's certificate to the cluster");
         }
     }
 
-    private void believe(List<X509Certificate> named) throws IOException {
-        if (named.isEmpty() || believedHere().equals(Set.copyOf(named))) {
+    private void updateTrustedCas(List<X509Certificate> named) throws IOException {
+        if (named.isEmpty() || locallyTrustedCas().equals(Set.copyOf(named))) {
             return;
         }
-        directory.storeAuthorities(named);
-        identity.believe(named);
+        directory.storeTrustedCas(named);
+        identity.setTrustedCas(named);
         LOG.info(
                 "this node now trusts these CAs: {}",
                 named.stream().map(SpkiPin::of).toList());
@@ -301,13 +306,13 @@ final class Renewal implements AutoCloseable {
         // A certificate issued while this clock was ahead is not valid yet, so clients reject it just like an expired
         // one.
         boolean early = clock.instant()
-                        .plus(ReloadingTrust.NOT_YET)
+                        .plus(ReloadingTrust.CLOCK_SKEW_TOLERANCE)
                         .isBefore(certificate.getNotBefore().toInstant())
                 && !isClockBehind();
         return late
                 || early
-                || !isOfSigningAuthority(credentials)
-                || !LeafCertificates.isFor(certificate, settings.hosts());
+                || !isIssuedBySigningCa(credentials)
+                || !LeafCertificates.coversHosts(certificate, settings.hosts());
     }
 
     /**
@@ -317,7 +322,7 @@ final class Renewal implements AutoCloseable {
     private boolean isClockBehind() {
         return signing()
                 .map(authority -> authority.getNotBefore().toInstant())
-                .filter(clock.instant().plus(ReloadingTrust.NOT_YET)::isBefore)
+                .filter(clock.instant().plus(ReloadingTrust.CLOCK_SKEW_TOLERANCE)::isBefore)
                 .isPresent();
     }
 
@@ -333,16 +338,16 @@ final class Renewal implements AutoCloseable {
     }
 
     private Optional<X509Certificate> signing() {
-        return authorities.believed().stream().findFirst();
+        return authorities.trusted().stream().findFirst();
     }
 
     /** Logs a daily warning in the last 60 days before the CA expires, because its expiry disconnects all clients. */
-    private void warnOfAuthority() {
+    private void warnOfCaExpiry() {
         Instant end =
                 signing().map(authority -> authority.getNotAfter().toInstant()).orElse(Instant.MAX);
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
-        if (end.minus(AUTHORITY_WARNING).isBefore(clock.instant()) && !today.equals(authorityTold)) {
-            authorityTold = today;
+        if (end.minus(CA_EXPIRY_WARNING).isBefore(clock.instant()) && !today.equals(lastCaWarning)) {
+            lastCaWarning = today;
             LOG.warn(
                     "the cluster's CA {} at {}, and no certificate is valid after that time; rotate the CA:"
                             + " node-agent certs rotate-ca",
@@ -351,33 +356,33 @@ final class Renewal implements AutoCloseable {
         }
     }
 
-    private boolean isOfSigningAuthority(Credentials credentials) {
+    private boolean isIssuedBySigningCa(Credentials credentials) {
         List<X509Certificate> chain = credentials.chain();
         CertificateRole role = LeafIdentity.of(credentials.certificate())
                 .map(LeafIdentity::role)
                 .orElse(CertificateRole.NODE);
         return issuerDuringGrace(role)
-                .map(ClusterAuthority::pin)
+                .map(ClusterCa::pin)
                 .or(authorities::signingPin)
                 .map(SpkiPin.of(chain.get(chain.size() - 1))::equals)
                 .orElse(true);
     }
 
     /** Node certificates stay with the old CA during the grace period, because clients with the old files trust no other. */
-    private Optional<ClusterAuthority> issuerDuringGrace(CertificateRole role) {
+    private Optional<ClusterCa> issuerDuringGrace(CertificateRole role) {
         return role == CertificateRole.NODE ? Optional.empty() : clientIssuer;
     }
 
     /** Returns this node's identity, or empty if it has no certificate yet. */
     private Optional<LeafIdentity> self() {
-        return identity.shown().flatMap(shown -> LeafIdentity.of(shown.certificate()));
+        return identity.credentials().flatMap(shown -> LeafIdentity.of(shown.certificate()));
     }
 
     /**
      * Issues a certificate to replace a missing or unreadable one. A joining node receives only its node certificate,
      * so its client and admin certificates are also created here.
      */
-    private void issueAnew(CertificateRole role) throws IOException, CertificateException {
+    private void issueMissing(CertificateRole role) throws IOException, CertificateException {
         LeafIdentity self = self().orElse(null);
         if (self == null || denyList.denies(self.memberId())) {
             return;
@@ -391,22 +396,23 @@ final class Renewal implements AutoCloseable {
     }
 
     private void issue(LeafIdentity holder) throws IOException, CertificateException {
-        Optional<ClusterAuthority> next = issuerDuringGrace(holder.role());
-        ClusterAuthority issuer = next.isPresent() ? next.get() : authorities.signing(keys.signing());
+        Optional<ClusterCa> next = issuerDuringGrace(holder.role());
+        ClusterCa issuer = next.isPresent() ? next.get() : authorities.signing(keys.signing());
         long keptBy = self().map(LeafIdentity::memberId).orElse(holder.memberId());
         KeyPair keys = LeafCertificates.newKeys();
-        Issue issue = AuthorityRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());
+        Issue issue = CaRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());
         // write the key first, or each retry on a full disk would leave a record
         directory.prepare(holder.role(), keys.getPrivate());
-        Waits.get(records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");
+        DatastoreWaits.get(
+                records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");
         Credentials renewed = new Credentials(keys.getPrivate(), issue.chain());
         directory.store(holder.role(), renewed);
         if (holder.role() == CertificateRole.NODE) {
-            identity.show(renewed);
+            identity.setCredentials(renewed);
         }
         LOG.info(
                 "issued a new {} certificate for {}, valid until {}",
-                holder.role().word(),
+                holder.role().label(),
                 holder.name(),
                 renewed.certificate().getNotAfter().toInstant());
     }

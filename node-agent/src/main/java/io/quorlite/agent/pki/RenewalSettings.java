@@ -14,12 +14,12 @@ import java.util.List;
  */
 public record RenewalSettings(List<String> hosts, Duration lifetime, double renewAt) {
     public static final double RENEW_AT = 0.67;
-    private static final Duration LOOK_MAX = Duration.ofMinutes(10);
-    private static final Duration LOOK_MIN = Duration.ofSeconds(1);
-    private static final int LOOKS_A_LIFE = 40;
+    private static final Duration CHECK_INTERVAL_MAX = Duration.ofMinutes(10);
+    private static final Duration CHECK_INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final int CHECKS_PER_LIFETIME = 40;
 
     public RenewalSettings {
-        hosts = hosts.stream().map(LeafCertificates::normalHost).distinct().toList();
+        hosts = hosts.stream().map(LeafCertificates::canonicalHost).distinct().toList();
         if (!(renewAt > 0 && renewAt < 1)) {
             throw new IllegalArgumentException(
                     "the renewal point must be a fraction of the certificate lifetime between 0 and 1, not " + renewAt);
@@ -50,7 +50,9 @@ public record RenewalSettings(List<String> hosts, Duration lifetime, double rene
 
     /** Returns the interval between renewal checks. */
     Duration interval() {
-        Duration part = lifetime.dividedBy(LOOKS_A_LIFE);
-        return part.compareTo(LOOK_MAX) > 0 ? LOOK_MAX : part.compareTo(LOOK_MIN) < 0 ? LOOK_MIN : part;
+        Duration part = lifetime.dividedBy(CHECKS_PER_LIFETIME);
+        return part.compareTo(CHECK_INTERVAL_MAX) > 0
+                ? CHECK_INTERVAL_MAX
+                : part.compareTo(CHECK_INTERVAL_MIN) < 0 ? CHECK_INTERVAL_MIN : part;
     }
 }

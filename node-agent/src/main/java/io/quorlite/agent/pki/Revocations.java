@@ -48,8 +48,8 @@ public final class Revocations {
         List<Change> changes = new ArrayList<>();
         changes.add(new Change(DenyList.RECORDS + DenyList.MEMBER + id, value(id, reason, 0)));
         changes.add(new Change(NodeCertificate.RECORDS + id, null));
-        for (IssuedCertificate certificate : new AuthorityRecords(records).issued()) {
-            boolean lives = !certificate.isOver(clock.instant());
+        for (IssuedCertificate certificate : new CaRecords(records).issued()) {
+            boolean lives = !certificate.isExpired(clock.instant());
             if (lives
                     && (id.equals(certificate.memberId()) || id.equals(certificate.keptBy()))
                     && changes.size() < SystemTxn.CHANGES_MAX / 2) {
@@ -64,7 +64,7 @@ public final class Revocations {
      * directories. The list may exceed one transaction. Member IDs come first, because they override any certificate,
      * followed by the certificates, newest first.
      */
-    public List<Change> left(Set<Long> memberIds, String reason) {
+    public List<Change> pendingRevocations(Set<Long> memberIds, String reason) {
         List<Change> changes = new ArrayList<>();
         Set<String> ids = memberIds.stream().map(LeafIdentity::hex).collect(Collectors.toUnmodifiableSet());
         for (String id : ids) {
@@ -75,7 +75,7 @@ public final class Revocations {
                 changes.add(new Change(NodeCertificate.RECORDS + id, null));
             }
         }
-        living(certificate -> ids.contains(String.valueOf(certificate.memberId()))
+        validCertificates(certificate -> ids.contains(String.valueOf(certificate.memberId()))
                         || ids.contains(String.valueOf(certificate.keptBy())))
                 .map(certificate -> of(certificate, reason))
                 .forEach(changes::add);
@@ -84,18 +84,18 @@ public final class Revocations {
 
     /** Returns the changes that revoke all still valid client and admin certificates with the given name. */
     public List<Change> ofHolder(String name, String reason) {
-        return living(certificate ->
+        return validCertificates(certificate ->
                         certificate.memberId() == null && certificate.name().equals(name))
                 .map(certificate -> of(certificate, reason))
                 .toList();
     }
 
     /** Returns the matching certificates that are neither expired nor revoked, newest first. */
-    private Stream<IssuedCertificate> living(Predicate<IssuedCertificate> among) {
+    private Stream<IssuedCertificate> validCertificates(Predicate<IssuedCertificate> among) {
         Instant now = clock.instant();
-        return new AuthorityRecords(records)
+        return new CaRecords(records)
                 .issued().stream()
-                        .filter(certificate -> !certificate.isOver(now) && among.test(certificate))
+                        .filter(certificate -> !certificate.isExpired(now) && among.test(certificate))
                         .filter(certificate -> !isRevoked(certificate.serial()))
                         .sorted(Comparator.comparingLong(IssuedCertificate::notBeforeSeconds)
                                 .reversed());
@@ -106,29 +106,30 @@ public final class Revocations {
     }
 
     /** Returns the time of the member's revocation in seconds since the epoch, or empty if it is not revoked. */
-    public OptionalLong deniedSince(long memberId) {
+    public OptionalLong revokedSince(long memberId) {
         return records.get(DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(memberId))
                 .map(found ->
-                        OptionalLong.of(RecordJson.read(found, Revoked.class).at()))
+                        OptionalLong.of(PkiRecordJson.read(found, Revoked.class).at()))
                 .orElse(OptionalLong.empty());
     }
 
     /** Revokes a member. Blocks until that is committed. */
     public void revokeMember(long memberId, String reason) throws IOException {
-        Waits.get(records.commit(new SystemTxn(List.of(), ofMember(memberId, reason))), "revoking certificates");
+        DatastoreWaits.get(
+                records.commit(new SystemTxn(List.of(), ofMember(memberId, reason))), "revoking certificates");
     }
 
     /**
      * Returns the changes that delete the issue and revocation records of long-expired certificates, which are rejected
      * anyway. Member revocations are never deleted, because peers accept a member's certificate after its expiry.
      */
-    List<Change> forgotten() {
-        Instant mine = clock.instant().minus(PeerIdentityCheck.OUTLIVES).minus(PeerIdentityCheck.OUTLIVES);
+    List<Change> expiredDeletions() {
+        Instant mine = clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
         Instant anothers = secondLatestStart();
         Instant longAgo = mine.isBefore(anothers) ? mine : anothers;
         List<Change> changes = new ArrayList<>();
-        for (IssuedCertificate certificate : new AuthorityRecords(records).issued()) {
-            if (certificate.isOver(longAgo) && changes.size() + 2 <= SystemTxn.CHANGES_MAX) {
+        for (IssuedCertificate certificate : new CaRecords(records).issued()) {
+            if (certificate.isExpired(longAgo) && changes.size() + 2 <= SystemTxn.CHANGES_MAX) {
                 changes.add(new Change(IssuedCertificate.RECORDS + certificate.serial(), null));
                 changes.add(new Change(DenyList.RECORDS + certificate.serial(), null));
             }
@@ -156,7 +157,7 @@ public final class Revocations {
     }
 
     private Bytes value(@Nullable String name, String reason, long notAfter) {
-        return RecordJson.write(
+        return PkiRecordJson.write(
                 new Revoked(name == null ? "" : name, reason, clock.instant().getEpochSecond(), notAfter));
     }
 }

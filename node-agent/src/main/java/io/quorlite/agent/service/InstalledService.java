@@ -1,8 +1,8 @@
 package io.quorlite.agent.service;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     private static final List<Path> UNITS = List.of(Path.of("/etc/systemd/system"), Path.of("/usr/lib/systemd/system"));
 
     private static final Pattern ACCOUNT = Pattern.compile("^(?:User=|command_user=\")([^\"\\s]+)", Pattern.MULTILINE);
-    private static final int WORDS_MAX = 100;
+    private static final int LOG_LINES_MAX = 100;
 
     /** The number of automatic restarts after which a start counts as failed. */
     private static final int RESTARTS_MAX = 2;
@@ -35,8 +35,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
      *
      * @param words the lines of the process's output
      */
-    public record Ended(int exitValue, List<String> words) {
-        public Ended {
+    public record Exit(int exitValue, List<String> words) {
+        public Exit {
             words = List.copyOf(words);
         }
     }
@@ -88,7 +88,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
      */
     public void start() throws IOException, InterruptedException {
         if (System.getProperty("user.name").equals("root") && Files.isDirectory(directory)) {
-            HandedOver.to(number("-u"), number("-g"), directory);
+            FileOwnership.transferTo(number("-u"), number("-g"), directory);
         }
         if (systemd) {
             // A manual start implies that the earlier failure was fixed. Ignore the result: reset-failed fails for a
@@ -106,12 +106,12 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
      * Returns the service's failure, or empty while it is running or may still start. Stops a systemd service that is
      * in a restart loop.
      */
-    public Optional<Ended> ended() throws IOException, InterruptedException {
+    public Optional<Exit> startFailure() throws IOException, InterruptedException {
         if (!systemd) {
             Path log = new DataFolder(directory).log();
             return process(List.of("rc-service", name, "status")).exitValue() == 0
                     ? Optional.empty()
-                    : Optional.of(new Ended(
+                    : Optional.of(new Exit(
                             ExitCode.INTERNAL_ERROR.number(), Files.exists(log) ? Files.readAllLines(log) : List.of()));
         }
         Map<String, String> state = new HashMap<>();
@@ -136,10 +136,10 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
                 "journalctl",
                 "--output=cat",
                 "--no-pager",
-                "--lines=" + WORDS_MAX,
+                "--lines=" + LOG_LINES_MAX,
                 "_SYSTEMD_INVOCATION_ID=" + state.getOrDefault("InvocationID", "")));
         int exitValue = Integer.parseInt(state.getOrDefault("ExecMainStatus", "1"));
-        return Optional.of(new Ended(exitValue, words.lines().toList()));
+        return Optional.of(new Exit(exitValue, words.lines().toList()));
     }
 
     /** Returns the command or file path with which an operator can read the node's log. */
@@ -218,17 +218,17 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     /**
      * Runs a command.
      *
-     * @throws Refusal with the command's output if it fails
+     * @throws AgentException with the command's output if it fails
      */
     public static void run(List<String> command) throws IOException, InterruptedException {
         var unused = output(command);
     }
 
     private static String output(List<String> command) throws IOException, InterruptedException {
-        Ended ended = process(command);
+        Exit ended = process(command);
         String output = String.join("\n", ended.words());
         if (ended.exitValue() != 0) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.INTERNAL_ERROR,
                     "SERVICE",
                     "'" + String.join(" ", command) + "' failed: " + output.strip(),
@@ -237,10 +237,10 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return output;
     }
 
-    private static Ended process(List<String> command) throws IOException, InterruptedException {
+    private static Exit process(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), output.lines().toList());
+        return new Exit(process.waitFor(), output.lines().toList());
     }
 }

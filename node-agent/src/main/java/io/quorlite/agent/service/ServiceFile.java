@@ -55,7 +55,8 @@ public record ServiceFile(Path path, String name, String content, boolean execut
         boolean ownDirectory = root.startsWith("/var/lib");
         List<Path> needed = new ArrayList<>(program.folders());
         needed.add(root);
-        boolean temporary = folder.shortRunIfNeeded() != null || needed.stream().anyMatch(ServiceFile::isTemporary);
+        boolean temporary = folder.fallbackSocketDirectoryIfNeeded() != null
+                || needed.stream().anyMatch(ServiceFile::isTemporary);
         String readOnly = unitWords(program.folders().stream().filter(ServiceFile::isInHome));
         String text = "[Unit]\n"
                 + "Description=Quorlite node agent (" + root.toString().replace("%", "%%") + ")\n"

@@ -55,7 +55,7 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
      * Returns a directory of this installation or the data directory that is under {@code /tmp} or {@code /run}, and so
      * would not survive a reboot.
      */
-    public Optional<Path> passing(DataFolder folder) {
+    public Optional<Path> volatilePath(DataFolder folder) {
         return Stream.concat(folders().stream(), Stream.of(folder.root()))
                 .filter(path -> path.startsWith("/tmp") || path.startsWith("/run"))
                 .findFirst();

@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -44,8 +44,8 @@ final class CsvImport {
         this.catalog = new Catalog(connection);
     }
 
-    private record Wish(Path file, String table, int skip, boolean header) {
-        static Wish of(List<String> arguments) {
+    private record Options(Path file, String table, int skip, boolean header) {
+        static Options of(List<String> arguments) {
             List<String> names = new ArrayList<>();
             int skip = 0;
             boolean header = true;
@@ -60,23 +60,23 @@ final class CsvImport {
                 }
             }
             if (names.size() != 2 || names.get(0).startsWith("--")) {
-                throw new Refusal(ExitCode.USAGE, "Usage: .import [--skip N] [--no-header] FILE TABLE");
+                throw new AgentException(ExitCode.USAGE, "Usage: .import [--skip N] [--no-header] FILE TABLE");
             }
             String file = names.get(0);
             Path path =
                     file.startsWith("~/") ? Path.of(System.getProperty("user.home"), file.substring(2)) : Path.of(file);
             if (!Files.isRegularFile(path)) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE, "NO_FILE", "File " + path + " does not exist or is not a regular file.", "");
             }
-            return new Wish(path, names.get(1), skip, header);
+            return new Options(path, names.get(1), skip, header);
         }
 
         private static int lines(String text) {
             try {
                 return Integer.parseUnsignedInt(text);
             } catch (NumberFormatException e) {
-                throw new Refusal(ExitCode.USAGE, "--skip takes a number of lines, not '" + text + "'");
+                throw new AgentException(ExitCode.USAGE, "--skip takes a number of lines, not '" + text + "'");
             }
         }
     }
@@ -84,13 +84,13 @@ final class CsvImport {
     /** Runs the import and returns a summary for the user. */
     String run(List<String> arguments) throws SQLException, IOException {
         cancelled.set(false); // an earlier cancel does not apply
-        Wish wish = Wish.of(arguments);
-        CsvForm form = CsvForm.of(wish.file);
+        Options wish = Options.of(arguments);
+        CsvFormat form = CsvFormat.of(wish.file);
         try (Reader in = form.open(wish.file)) {
             CsvReader rows = new CsvReader(in, form.separator());
             CsvRow first = next(rows, wish.skip);
             if (first == null) {
-                throw new Refusal(ExitCode.USAGE, "CSV", "There are no rows in " + wish.file + ".", "");
+                throw new AgentException(ExitCode.USAGE, "CSV", "There are no rows in " + wish.file + ".", "");
             }
             boolean exists = catalog.has(wish.table);
             List<String> columns = wish.header
@@ -103,9 +103,9 @@ final class CsvImport {
             }
             Content content = new Content(rows, first, wish, columns);
             String result = Files.size(wish.file) > transactionBytesMax
-                    ? throughAnother(content, exists)
+                    ? viaStagingTable(content, exists)
                     : inTransaction(content, exists);
-            return result + " (" + form.words() + ")";
+            return result + " (" + form.describe() + ")";
         }
     }
 
@@ -114,10 +114,10 @@ final class CsvImport {
         cancelled.set(true);
     }
 
-    private record Content(CsvReader rows, CsvRow first, Wish wish, List<String> columns) {}
+    private record Content(CsvReader rows, CsvRow first, Options wish, List<String> columns) {}
 
     private String inTransaction(Content content, boolean exists) throws SQLException, IOException {
-        return whole(() -> {
+        return atomically(() -> {
             if (!exists) {
                 create(content.wish.table, content.columns);
             }
@@ -130,7 +130,7 @@ final class CsvImport {
     }
 
     /** Runs {@code work} atomically: in a new transaction, or in a savepoint if a transaction is open. */
-    private <T> T whole(Work<T> work) throws SQLException, IOException {
+    private <T> T atomically(Work<T> work) throws SQLException, IOException {
         boolean own = begin();
         boolean done = false;
         try {
@@ -160,7 +160,7 @@ final class CsvImport {
      * Imports a file that is too large for one transaction. The rows go into a staging table, which is then renamed to
      * the target table or appended to it.
      */
-    private String throughAnother(Content content, boolean exists) throws SQLException, IOException {
+    private String viaStagingTable(Content content, boolean exists) throws SQLException, IOException {
         String table = Names.quoted(content.wish.table);
         String meanwhile = "import into " + content.wish.table;
         execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile)); // left over from a killed import
@@ -169,7 +169,7 @@ final class CsvImport {
         try {
             String result = copy(content, meanwhile);
             String list = content.columns.stream().map(Names::quoted).collect(Collectors.joining(", "));
-            whole(() -> {
+            atomically(() -> {
                 if (exists) {
                     execute("INSERT INTO " + table + " (" + list + ") SELECT " + list + " FROM "
                             + Names.quoted(meanwhile) + " ORDER BY rowid");
@@ -206,7 +206,7 @@ final class CsvImport {
     }
 
     private String copy(Content content, String table) throws SQLException, IOException {
-        Wish wish = content.wish;
+        Options wish = content.wish;
         List<String> columns = content.columns;
         long count = 0;
         long shorter = 0;
@@ -234,10 +234,10 @@ final class CsvImport {
                 + String.join(", ", columns);
     }
 
-    private void send(PreparedStatement insert, Wish wish) throws SQLException {
+    private void send(PreparedStatement insert, Options wish) throws SQLException {
         insert.executeBatch();
         if (cancelled.get()) {
-            throw new Refusal(ExitCode.INTERRUPTED, "Interrupted: no row of " + wish.file + " was imported.");
+            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted: no row of " + wish.file + " was imported.");
         }
     }
 
@@ -260,7 +260,7 @@ final class CsvImport {
         }
         int unnamed = names.indexOf("");
         if (unnamed >= 0) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "CSV",
                     "The CSV header in line " + header.line() + " has no name for column " + (unnamed + 1) + ".",
@@ -286,7 +286,7 @@ final class CsvImport {
         List<String> known = catalog.columns(table);
         for (String column : columns) {
             if (known.stream().noneMatch(column::equalsIgnoreCase)) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "CSV",
                         "The CSV file has a column '" + CellText.visible(column, false)
@@ -307,7 +307,7 @@ final class CsvImport {
         List<@Nullable String> cells = row.cells();
         for (int i = columns.size(); i < cells.size(); i++) {
             if (cells.get(i) != null) {
-                throw new Refusal(
+                throw new AgentException(
                         ExitCode.USAGE,
                         "CSV",
                         "Line " + row.line() + " of the CSV file has " + cells.size() + " cells, but line " + header

@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.io.PushbackReader;
 import java.io.Reader;
@@ -28,7 +28,7 @@ final class CsvReader {
     /**
      * Returns the next row, or null at the end.
      *
-     * @throws Refusal if a quote is not closed, or text follows a closing quote
+     * @throws AgentException if a quote is not closed, or text follows a closing quote
      */
     @Nullable CsvRow next() throws IOException {
         int first = in.read();
@@ -69,12 +69,12 @@ final class CsvReader {
         while (true) {
             int c = in.read();
             if (c == END) {
-                throw refusal(start, "unclosed quote (\")");
+                throw error(start, "unclosed quote (\")");
             }
             if (c == '"') {
                 int next = in.read();
                 if (next != '"') {
-                    return behindQuote(next);
+                    return afterQuote(next);
                 }
             } else if (c == '\n') {
                 line++;
@@ -83,13 +83,13 @@ final class CsvReader {
         }
     }
 
-    private int behindQuote(int next) throws IOException {
+    private int afterQuote(int next) throws IOException {
         int c = next;
         while (c == ' ') {
             c = in.read();
         }
         if (c != separator && !isEnd(c)) {
-            throw refusal(
+            throw error(
                     line,
                     "unexpected text after a closing quote (\"); to include a quote in a quoted cell, write it twice");
         }
@@ -98,7 +98,7 @@ final class CsvReader {
 
     private static void append(StringBuilder cell, int c, int start) {
         if (cell.length() >= CELL_CHARS_MAX) {
-            throw refusal(
+            throw error(
                     start, "a cell is longer than " + CELL_CHARS_MAX + " characters; check for an unclosed quote (\")");
         }
         cell.append((char) c);
@@ -118,7 +118,7 @@ final class CsvReader {
         return c == END;
     }
 
-    private static Refusal refusal(int line, String problem) {
-        return new Refusal(ExitCode.USAGE, "CSV", "line " + line + " of the CSV file: " + problem, "");
+    private static AgentException error(int line, String problem) {
+        return new AgentException(ExitCode.USAGE, "CSV", "line " + line + " of the CSV file: " + problem, "");
     }
 }

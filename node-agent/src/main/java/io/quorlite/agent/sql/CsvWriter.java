@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvWriter implements RowsWriter {
     private final PrintWriter out;
-    private final Settings settings;
+    private final ShellSettings settings;
 
-    CsvWriter(PrintWriter out, Settings settings) {
+    CsvWriter(PrintWriter out, ShellSettings settings) {
         this.out = out;
         this.settings = settings;
     }

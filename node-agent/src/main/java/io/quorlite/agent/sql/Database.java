@@ -1,6 +1,6 @@
 package io.quorlite.agent.sql;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +19,7 @@ public interface Database extends AutoCloseable {
     default void prepare(List<String> names) throws SQLException, IOException {}
 
     /** Returns and clears the reason why this database aborted a statement, or returns null if it has not. */
-    default @Nullable Refusal takeRefusal() {
+    default @Nullable AgentException takeAbortReason() {
         return null;
     }
 

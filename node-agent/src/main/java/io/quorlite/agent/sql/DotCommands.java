@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,10 +17,10 @@ final class DotCommands {
     private final List<DotCommand> commands = new ArrayList<>();
     private final Catalog catalog;
     private final CsvImport csvImport;
-    private Settings settings;
+    private ShellSettings settings;
     private boolean over;
 
-    DotCommands(Database database, Settings settings) {
+    DotCommands(Database database, ShellSettings settings) {
         this.catalog = new Catalog(database.connection());
         this.csvImport = new CsvImport(database.connection(), database.transactionBytesMax());
         this.settings = settings;
@@ -51,7 +51,7 @@ final class DotCommands {
         return commands.stream().map(command -> "." + command.name()).toList();
     }
 
-    Settings settings() {
+    ShellSettings settings() {
         return settings;
     }
 
@@ -73,7 +73,7 @@ final class DotCommands {
                 return command.action().run(words.subList(1, words.size()));
             }
         }
-        throw new Refusal(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", "See: .help");
+        throw new AgentException(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", "See: .help");
     }
 
     /** Splits a line into words, honouring quotes and ignoring trailing semicolons. */
@@ -107,7 +107,7 @@ final class DotCommands {
         String table = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> statements = catalog.schema(table);
         if (statements.isEmpty() && !table.isEmpty()) {
-            throw new Refusal(ExitCode.USAGE, "NO_TABLE", "Table " + table + " does not exist.", "See: .tables");
+            throw new AgentException(ExitCode.USAGE, "NO_TABLE", "Table " + table + " does not exist.", "See: .tables");
         }
         return String.join("\n", statements.stream().map(sql -> sql + ";").toList());
     }
@@ -123,7 +123,7 @@ final class DotCommands {
     private String headers(List<String> arguments) {
         String word = arguments.isEmpty() ? "" : arguments.get(0).toLowerCase(Locale.ROOT);
         if (!word.equals("on") && !word.equals("off")) {
-            throw new Refusal(ExitCode.USAGE, ".headers takes on or off");
+            throw new AgentException(ExitCode.USAGE, ".headers takes on or off");
         }
         settings = settings.withHeaders(word.equals("on"));
         return "";
@@ -135,7 +135,7 @@ final class DotCommands {
             settings = settings.withCellWidth(width <= 0 ? 0 : Math.max(4, width));
             return "";
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, ".width takes a number of characters");
+            throw new AgentException(ExitCode.USAGE, ".width takes a number of characters");
         }
     }
 }

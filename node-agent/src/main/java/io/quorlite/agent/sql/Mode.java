@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
@@ -22,15 +22,15 @@ public enum Mode {
         return Arrays.stream(values())
                 .filter(mode -> mode.word().equalsIgnoreCase(word))
                 .findFirst()
-                .orElseThrow(
-                        () -> new Refusal(ExitCode.USAGE, ".mode takes table, csv, json or line, not '" + word + "'"));
+                .orElseThrow(() ->
+                        new AgentException(ExitCode.USAGE, ".mode takes table, csv, json or line, not '" + word + "'"));
     }
 
-    RowsWriter writer(PrintWriter out, Settings settings) {
+    RowsWriter writer(PrintWriter out, ShellSettings settings) {
         return switch (this) {
             case TABLE -> new TableWriter(out, settings);
             case CSV -> new CsvWriter(out, settings);
-            case JSON -> new JsonWriter(out);
+            case JSON -> new JsonResultWriter(out);
             case LINE -> new LineWriter(out);
         };
     }

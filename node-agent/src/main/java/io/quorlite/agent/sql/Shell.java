@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql;
 
-import io.quorlite.agent.refusal.Diagnosis;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.sqlite.StorageException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #cancel}.
  */
 public final class Shell {
-    private static final Pattern HABITS = Pattern.compile("\\s*(quit|exit|help)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern BARE_COMMANDS =
+            Pattern.compile("\\s*(quit|exit|help)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
 
     private final StatementReader reader = new StatementReader();
     private final Database database;
@@ -33,7 +34,7 @@ public final class Shell {
      *
      * @param unread reports whether the reader of {@code out} has gone, so that output can stop
      */
-    public Shell(Database database, PrintWriter out, Settings settings, BooleanSupplier unread) {
+    public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier unread) {
         this.database = database;
         this.runner = new StatementRunner(database, out, unread);
         this.commands = new DotCommands(database, settings);
@@ -48,7 +49,7 @@ public final class Shell {
     /**
      * Runs a script until its end or {@code .quit}.
      *
-     * @throws Refusal at the first failure, with its line number; later statements are not run
+     * @throws AgentException at the first failure, with its line number; later statements are not run
      */
     public void run(Reader script) throws IOException {
         run(new BufferedReader(script));
@@ -88,15 +89,15 @@ public final class Shell {
         /** Returns the terminal width in columns, or 0 if it is unknown. */
         int width();
 
-        void failed(Refusal failure);
+        void failed(AgentException failure);
     }
 
     /**
      * Runs the interactive loop until the end of input or {@code .quit}. Failures are reported and do not end the loop.
      */
-    public void converse(Prompt prompt) throws IOException {
+    public void runInteractive(Prompt prompt) throws IOException {
         String typed;
-        while (!commands.isOver() && (typed = prompt.read(reader.isInside())) != null) {
+        while (!commands.isOver() && (typed = prompt.read(reader.isUnfinished())) != null) {
             try {
                 commands.lineWidth(prompt.width());
                 for (String line : typed.split("\n", -1)) {
@@ -104,7 +105,7 @@ public final class Shell {
                 }
             } catch (RuntimeException failure) { // keep the session, and its temporary tables, on any error
                 reader.clear();
-                prompt.failed(Diagnosis.refusal(failure));
+                prompt.failed(ErrorTranslator.toAgentException(failure));
             }
         }
     }
@@ -113,12 +114,12 @@ public final class Shell {
      * Returns whether the line is {@code quit}, {@code exit} or {@code help} without the dot, as other shells accept
      * them.
      */
-    static boolean isHabit(String line) {
-        return HABITS.matcher(line).matches();
+    static boolean isBareCommand(String line) {
+        return BARE_COMMANDS.matcher(line).matches();
     }
 
     private void take(String line, int number, boolean person) throws IOException {
-        if (!reader.isInside() && (line.startsWith(".") || (person && isHabit(line)))) {
+        if (!reader.isUnfinished() && (line.startsWith(".") || (person && isBareCommand(line)))) {
             reader.add("");
             command(line.startsWith(".") ? line : "." + line.strip(), number);
             return;
@@ -134,28 +135,28 @@ public final class Shell {
                 out.print(CellText.visible(said, true) + '\n'); // names may come from untrusted files
             }
             out.flush();
-        } catch (SQLException | IOException | StorageException | Refusal e) {
+        } catch (SQLException | IOException | StorageException | AgentException e) {
             throw at(number, refusal(e));
         }
     }
 
     private void statements(boolean person) throws IOException {
-        SqlStatement statement;
+        ShellStatement statement;
         while ((statement = reader.next()) != null) {
             try {
                 runner.run(statement, commands.settings(), person);
-            } catch (SQLException | IOException | StorageException | Refusal e) {
+            } catch (SQLException | IOException | StorageException | AgentException e) {
                 throw at(person ? 0 : statement.line(), refusal(e));
             }
         }
     }
 
-    private Refusal refusal(Exception failure) {
-        Refusal reason = database.takeRefusal(); // SQLite reports only an interrupt
+    private AgentException refusal(Exception failure) {
+        AgentException reason = database.takeAbortReason(); // SQLite reports only an interrupt
         if (reason != null) {
             return reason;
         }
-        return failure instanceof SQLException said ? SqlRefusal.of(said) : Diagnosis.refusal(failure);
+        return failure instanceof SQLException said ? SqlErrors.of(said) : ErrorTranslator.toAgentException(failure);
     }
 
     /**
@@ -163,9 +164,9 @@ public final class Shell {
      *
      * @param line the line number, or 0 if it is unknown
      */
-    private Refusal at(int line, Refusal failure) {
+    private AgentException at(int line, AgentException failure) {
         String place = line == 0 || oneLine ? "" : "line " + line + ": ";
-        return new Refusal( // the text may contain untrusted names
+        return new AgentException( // the text may contain untrusted names
                 failure.exitCode(),
                 failure.code(),
                 CellText.visible(place + failure.getMessage(), true),

@@ -83,7 +83,7 @@ final class SqlCompleter implements Completer {
             }
             StatementReader words = new StatementReader();
             words.add(text);
-            List<String> named = tables.stream().filter(words::names).toList();
+            List<String> named = tables.stream().filter(words::mentions).toList();
             for (String table : named.isEmpty() ? tables : named) { // columns are typed before FROM
                 proposals.addAll(catalog.columns(table));
             }

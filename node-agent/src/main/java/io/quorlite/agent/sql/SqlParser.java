@@ -32,11 +32,11 @@ final class SqlParser extends DefaultParser {
     }
 
     static boolean isUnfinished(String text) {
-        if (text.startsWith(".") || Shell.isHabit(text)) {
+        if (text.startsWith(".") || Shell.isBareCommand(text)) {
             return false;
         }
         StatementReader reader = new StatementReader();
         text.lines().forEach(reader::add);
-        return reader.isInside();
+        return reader.isUnfinished();
     }
 }

@@ -23,7 +23,7 @@ final class StatementReader {
      */
     private static final int TRIGGER_WORDS = 6;
 
-    private final Deque<SqlStatement> whole = new ArrayDeque<>();
+    private final Deque<ShellStatement> complete = new ArrayDeque<>();
     private final StringBuilder text = new StringBuilder();
     private final StringBuilder word = new StringBuilder();
     private final List<String> first = new ArrayList<>();
@@ -32,7 +32,7 @@ final class StatementReader {
     private char previous = NONE;
     private boolean begun;
     private boolean trigger;
-    private boolean behindSemicolon; // just after a semicolon in a trigger body
+    private boolean afterSemicolon; // just after a semicolon in a trigger body
     private boolean ended; // just after "; END" in a trigger body
     private int line;
     private int start;
@@ -47,17 +47,17 @@ final class StatementReader {
     }
 
     /** Returns the next complete statement, or null if there is none yet. */
-    @Nullable SqlStatement next() {
-        return whole.poll();
+    @Nullable ShellStatement next() {
+        return complete.poll();
     }
 
     /** Returns whether the unfinished statement contains the identifier. */
-    boolean names(String name) {
+    boolean mentions(String name) {
         return words.contains(name.toLowerCase(Locale.ROOT));
     }
 
     /** Returns whether a statement or block comment is unfinished. */
-    boolean isInside() {
+    boolean isUnfinished() {
         return begun || inside == COMMENT;
     }
 
@@ -72,7 +72,7 @@ final class StatementReader {
 
     /** Discards the unfinished statement and all queued statements. */
     void clear() {
-        whole.clear();
+        complete.clear();
         reset();
     }
 
@@ -85,7 +85,7 @@ final class StatementReader {
         previous = NONE;
         begun = false;
         trigger = false;
-        behindSemicolon = false;
+        afterSemicolon = false;
         ended = false;
     }
 
@@ -140,13 +140,13 @@ final class StatementReader {
         } else if (c == '[') {
             inside = ']';
         }
-        behindSemicolon = false;
+        afterSemicolon = false;
         ended = false;
     }
 
     private void semicolon() {
         if (trigger && !ended) {
-            behindSemicolon = true;
+            afterSemicolon = true;
         } else if (begun) {
             finish();
         } else {
@@ -172,12 +172,12 @@ final class StatementReader {
             first.add(known);
             trigger |= known.equals("trigger") && first.contains("create");
         }
-        ended = behindSemicolon && known.equals("end");
-        behindSemicolon = false;
+        ended = afterSemicolon && known.equals("end");
+        afterSemicolon = false;
     }
 
     private void finish() {
-        whole.add(new SqlStatement(text.toString().strip(), start, List.copyOf(words)));
+        complete.add(new ShellStatement(text.toString().strip(), start, List.copyOf(words)));
         reset();
     }
 }

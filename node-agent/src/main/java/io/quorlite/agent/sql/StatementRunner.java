@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 /** Runs statements and streams their results. Not thread-safe, except for {@link #cancel}. */
 final class StatementRunner {
     /** The number of rows between checks for a closed output pipe. */
-    private static final int LOOK_ROWS = 1_000;
+    private static final int OUTPUT_CHECK_ROWS = 1_000;
 
     private static final Set<String> CHANGES = Set.of("insert", "update", "delete", "replace");
 
     private final Database database;
     private final PrintWriter out;
-    private final BooleanSupplier unread;
+    private final BooleanSupplier outputClosed;
     private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
 
     /**
      * Creates the runner.
      *
-     * @param unread reports whether the reader of {@code out} has gone
+     * @param outputClosed reports whether the reader of {@code out} has gone
      */
-    StatementRunner(Database database, PrintWriter out, BooleanSupplier unread) {
+    StatementRunner(Database database, PrintWriter out, BooleanSupplier outputClosed) {
         this.database = database;
         this.out = out;
-        this.unread = unread;
+        this.outputClosed = outputClosed;
     }
 
     /**
@@ -39,7 +39,7 @@ final class StatementRunner {
      *
      * @param told whether to print the number of returned or changed rows
      */
-    void run(SqlStatement sql, Settings settings, boolean told) throws SQLException, IOException {
+    void run(ShellStatement sql, ShellSettings settings, boolean told) throws SQLException, IOException {
         database.prepare(sql.words());
         try (Statement statement = database.connection().createStatement()) {
             running.set(statement);
@@ -73,7 +73,7 @@ final class StatementRunner {
                 cells[i] = rows.getObject(i + 1);
             }
             writer.row(cells);
-            if (++count % LOOK_ROWS == 0 && unread.getAsBoolean()) {
+            if (++count % OUTPUT_CHECK_ROWS == 0 && outputClosed.getAsBoolean()) {
                 return count;
             }
         }

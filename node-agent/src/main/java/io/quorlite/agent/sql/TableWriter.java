@@ -26,7 +26,7 @@ final class TableWriter implements RowsWriter {
     private static final int NAME_MAX = 20;
 
     private final PrintWriter out;
-    private final Settings settings;
+    private final ShellSettings settings;
     private final List<String[]> measured = new ArrayList<>();
     private int measuredChars;
     private int[] widths = {};
@@ -35,7 +35,7 @@ final class TableWriter implements RowsWriter {
     private boolean cut;
     private boolean fitted;
 
-    TableWriter(PrintWriter out, Settings settings) {
+    TableWriter(PrintWriter out, ShellSettings settings) {
         this.out = out;
         this.settings = settings;
     }

@@ -1,6 +1,6 @@
 package io.quorlite.agent.sql;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
      */
     private static final int FAILURES_MAX = 20;
 
-    private static final Size USUAL = Size.of(80, 24);
+    private static final Size DEFAULT_SIZE = Size.of(80, 24);
 
     /** The line editor's logger, which is silenced because its warnings are useless to users. */
     private static final Logger EDITOR = Logger.getLogger("org.jline");
@@ -43,15 +43,15 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
     private final Terminal terminal;
     private final LineReader reader;
     private final String prompt;
-    private final Attributes found;
+    private final Attributes originalAttributes;
     private int failures;
-    private int width = USUAL.getColumns();
+    private int width = DEFAULT_SIZE.getColumns();
 
     private TerminalPrompt(Terminal terminal, LineReader reader, String prompt) {
         this.terminal = terminal;
         this.reader = reader;
         this.prompt = prompt;
-        this.found = terminal.getAttributes();
+        this.originalAttributes = terminal.getAttributes();
     }
 
     /**
@@ -77,7 +77,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
                 .graphemeCluster(false) // its terminal query could mix into the input on a slow line
                 .build();
         if (terminal.getColumns() == 0) { // serial consoles report no size
-            terminal.setSize(USUAL);
+            terminal.setSize(DEFAULT_SIZE);
         }
         terminal.handle(Terminal.Signal.INT, signal -> cancel(shell));
         LineReader reader = LineReaderBuilder.builder()
@@ -143,15 +143,15 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
             if (++failures > FAILURES_MAX) {
                 throw new IOException("cannot read from the terminal", e);
             }
-            settle();
+            restoreAttributes();
             return DROPPED;
         }
     }
 
     /** Restores the terminal's original attributes. The line editor may have been interrupted while changing them. */
-    private void settle() {
+    private void restoreAttributes() {
         try {
-            terminal.setAttributes(found);
+            terminal.setAttributes(originalAttributes);
         } catch (IOError e) {
             // Retried after the next failure.
         }
@@ -168,7 +168,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
     }
 
     @Override
-    public void failed(Refusal failure) {
+    public void failed(AgentException failure) {
         terminal.writer().println(CellText.visible(failure.text(), true));
         terminal.flush();
     }

@@ -137,7 +137,7 @@ public final class HostChecks {
             return Finding.warn("memory", "unknown", "this JVM does not report the memory size");
         }
         long bytes = system.getTotalMemorySize(); // in a container, the container's memory limit
-        String value = Sizes.words(bytes);
+        String value = Sizes.format(bytes);
         return bytes >= MEMORY_MIN
                 ? Finding.pass("memory", value)
                 : Finding.reject("memory", value, "a node needs at least 512 MiB");
@@ -189,7 +189,7 @@ public final class HostChecks {
         try {
             FileStore store = Files.getFileStore(directory);
             long free = store.getUsableSpace();
-            String value = Sizes.words(free) + " free of " + Sizes.words(store.getTotalSpace());
+            String value = Sizes.format(free) + " free of " + Sizes.format(store.getTotalSpace());
             if (free < DISK_MIN) {
                 return Finding.reject("disk space", value, "a node needs at least 256 MiB free");
             }

@@ -15,9 +15,10 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
     private final PreparedStatement insert;
     private final PreparedStatement delete;
     private final boolean newestOnly;
-    private final Copying copying;
+    private final CopyTracker copying;
 
-    private CopiedRows(Connection connection, String table, boolean newestOnly, Copying copying) throws SQLException {
+    private CopiedRows(Connection connection, String table, boolean newestOnly, CopyTracker copying)
+            throws SQLException {
         this.insert = connection.prepareStatement("INSERT OR REPLACE INTO " + table + " VALUES (?, ?, ?, ?, ?, ?)");
         this.delete = connection.prepareStatement("DELETE FROM " + table + " WHERE key = ?");
         this.newestOnly = newestOnly;
@@ -25,11 +26,11 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
     }
 
     /** Creates a writer for a table with unique keys, in which each version replaces the previous one. */
-    static CopiedRows newestOf(Connection connection, String table, Copying copying) throws SQLException {
+    static CopiedRows newestOf(Connection connection, String table, CopyTracker copying) throws SQLException {
         return new CopiedRows(connection, table, true, copying);
     }
 
-    static CopiedRows allOf(Connection connection, String table, Copying copying) throws SQLException {
+    static CopiedRows allOf(Connection connection, String table, CopyTracker copying) throws SQLException {
         return new CopiedRows(connection, table, false, copying);
     }
 
@@ -59,8 +60,8 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
     }
 
     @Override
-    public void goOn() {
-        copying.requireWanted();
+    public void checkCancelled() {
+        copying.requireNotCancelled();
     }
 
     /**

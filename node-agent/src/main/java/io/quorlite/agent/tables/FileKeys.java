@@ -48,7 +48,7 @@ public final class FileKeys implements KeySource {
 
     private void visit(long after, long upTo, Visitor visitor) throws IOException {
         file.history((revision, kv) -> {
-            visitor.goOn(); // check for cancellation even if no key matches
+            visitor.checkCancelled(); // check for cancellation even if no key matches
             if (kv.modRevision() > after && kv.modRevision() <= upTo && kv.key().startsWith(prefix)) {
                 visitor.version(kv);
             }

@@ -23,7 +23,7 @@ public interface KeySource extends AutoCloseable {
          * Checks for cancellation, and throws if the copy was cancelled. Called periodically, even while no versions
          * are delivered.
          */
-        default void goOn() {}
+        default void checkCancelled() {}
     }
 
     Extent extent() throws IOException;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.tables;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.sql.Database;
 import io.quorlite.agent.sql.DotCommand;
 import io.quorlite.agent.tables.KeySource.Extent;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyTables implements Database {
     /**
      * The URL of a temporary database. SQLite keeps it in memory while it is small, and then in an unlinked file in the
-     * directory of {@link ScratchRoom}.
+     * directory of {@link ScratchSpace}.
      */
     private static final String PRIVATE = "jdbc:sqlite:file:?mode=rwc";
 
@@ -81,8 +81,8 @@ public final class KeyTables implements Database {
 
     private final Connection connection;
     private final KeySource source;
-    private final Copying copying;
-    private final RoomGuard guard;
+    private final CopyTracker copying;
+    private final SpaceGuard guard;
     /**
      * The tables that the user's views and triggers refer to. Any statement may use them, so they are always refreshed.
      */
@@ -91,12 +91,12 @@ public final class KeyTables implements Database {
     private long pinned;
 
     private KeyTables(Connection connection, KeySource source, long revision, Progress progress) throws SQLException {
-        ScratchRoom room = ScratchRoom.ofSqlite(System.getenv());
+        ScratchSpace room = ScratchSpace.ofSqlite(System.getenv());
         this.connection = connection;
         this.source = source;
         this.pinned = revision;
-        this.copying = new Copying(room, progress);
-        this.guard = RoomGuard.on(connection, room::require);
+        this.copying = new CopyTracker(room, progress);
+        this.guard = SpaceGuard.on(connection, room::require);
     }
 
     /** A listener for the progress of a copy. */
@@ -135,7 +135,7 @@ public final class KeyTables implements Database {
 
     @Override
     public void prepare(List<String> names) throws SQLException, IOException {
-        var unused = guard.takeRefusal(); // discard a stale reason
+        var unused = guard.takeAbortReason(); // discard a stale reason
         requireTemporary(names);
         boolean definition = names.contains("view") || names.contains("trigger");
         Set<String> wanted = new HashSet<>(named);
@@ -144,7 +144,7 @@ public final class KeyTables implements Database {
             named.addAll(wanted);
         }
         if (!wanted.isEmpty()) {
-            bring(wanted);
+            refresh(wanted);
         }
     }
 
@@ -155,7 +155,7 @@ public final class KeyTables implements Database {
     private static void requireTemporary(List<String> names) {
         String kind = names.size() > 1 && names.get(0).equals("create") ? names.get(1) : "";
         if ((kind.equals("view") || kind.equals("trigger")) && (names.contains(KV) || names.contains(HISTORY))) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "NOT_TEMPORARY",
                     "A " + kind
@@ -165,25 +165,25 @@ public final class KeyTables implements Database {
     }
 
     @Override
-    public @Nullable Refusal takeRefusal() {
-        return guard.takeRefusal();
+    public @Nullable AgentException takeAbortReason() {
+        return guard.takeAbortReason();
     }
 
-    private void bring(Set<String> names) throws SQLException, IOException {
+    private void refresh(Set<String> names) throws SQLException, IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 Extent extent = source.extent();
                 if (names.contains(KV)) {
                     requireReached(pinned, extent);
-                    copied(KV, pinned > 0 ? pinned : extent.revision(), extent);
+                    load(KV, pinned > 0 ? pinned : extent.revision(), extent);
                 }
                 if (names.contains(HISTORY)) {
-                    copied(HISTORY, extent.revision(), extent);
+                    load(HISTORY, extent.revision(), extent);
                 }
                 return;
             } catch (CompactedException e) {
                 if (pinned > 0 || attempt == ATTEMPTS) {
-                    throw new Refusal(ExitCode.USAGE, "COMPACTED", String.valueOf(e.getMessage()), "");
+                    throw new AgentException(ExitCode.USAGE, "COMPACTED", String.valueOf(e.getMessage()), "");
                 }
             }
         }
@@ -191,7 +191,7 @@ public final class KeyTables implements Database {
 
     private static void requireReached(long revision, Extent extent) {
         if (revision > extent.revision()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "FUTURE_REVISION",
                     "Revision " + revision + " is a future revision; the current revision is " + extent.revision()
@@ -200,8 +200,7 @@ public final class KeyTables implements Database {
         }
     }
 
-    private void copied(String table, long revision, Extent extent)
-            throws SQLException, IOException, CompactedException {
+    private void load(String table, long revision, Extent extent) throws SQLException, IOException, CompactedException {
         long loaded = loaded(table);
         if (loaded == revision) {
             return;
@@ -216,7 +215,7 @@ public final class KeyTables implements Database {
                 } else {
                     copyHistory(loaded, extent, goesOn);
                 }
-                note(table, revision);
+                recordLoaded(table, revision);
             } catch (SQLException | IOException | CompactedException | RuntimeException e) {
                 statement.execute("ROLLBACK TO copy");
                 throw e;
@@ -282,7 +281,7 @@ public final class KeyTables implements Database {
         }
     }
 
-    private void note(String table, long revision) throws SQLException {
+    private void recordLoaded(String table, long revision) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement("INSERT OR REPLACE INTO store.loaded VALUES (?, ?)")) {
             statement.setString(1, table);
@@ -317,7 +316,7 @@ public final class KeyTables implements Database {
         try {
             return Math.max(1, Long.parseLong(text));
         } catch (NumberFormatException e) {
-            throw new Refusal(ExitCode.USAGE, ".revision takes a number or 'now', not '" + text + "'");
+            throw new AgentException(ExitCode.USAGE, ".revision takes a number or 'now', not '" + text + "'");
         }
     }
 

@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.KeyPage;
 import io.quorlite.agent.admin.KeyRows;
 import io.quorlite.agent.http.KeyText;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -44,7 +44,7 @@ public final class NodeKeys implements KeySource {
         String after = "";
         KeyPage page;
         do {
-            page = kept(
+            page = pageUnlessCompacted(
                     KeyRows.ROWS + "?prefix=" + encoded(prefix) + "&revision=" + revision + "&after=" + encoded(after));
             visit(page, visitor);
             List<KeyValue> rows = page.rows();
@@ -59,7 +59,7 @@ public final class NodeKeys implements KeySource {
         long next = after + 1;
         int skip = 0;
         while (next <= upTo) {
-            KeyPage page = kept(
+            KeyPage page = pageUnlessCompacted(
                     KeyRows.CHANGES + "?prefix=" + encoded(prefix) + "&from=" + next + "&skip=" + skip + "&to=" + upTo);
             visit(page, visitor);
             next = page.revision();
@@ -67,10 +67,10 @@ public final class NodeKeys implements KeySource {
         }
     }
 
-    private KeyPage kept(String target) throws CompactedException {
+    private KeyPage pageUnlessCompacted(String target) throws CompactedException {
         try {
             return page(target);
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             if (e.code().equals("COMPACTED")) {
                 throw new CompactedException(String.valueOf(e.getMessage()));
             }
@@ -98,7 +98,7 @@ public final class NodeKeys implements KeySource {
     }
 
     private static void visit(KeyPage page, Visitor visitor) throws IOException {
-        visitor.goOn(); // check for cancellation even on an empty page
+        visitor.checkCancelled(); // check for cancellation even on an empty page
         for (KeyValue kv : page.rows()) {
             visitor.version(kv);
         }

@@ -56,7 +56,7 @@ public record JoinToken(
     }
 
     private static PeerAddress normal(PeerAddress endpoint) {
-        String host = IpLiteral.normal(endpoint.host());
+        String host = IpLiteral.canonical(endpoint.host());
         boolean name = IpLiteral.parse(host).isEmpty();
         if (endpoint.port() == 0 || (name && (host.length() > HOST_LENGTH_MAX || !host.matches("[a-z0-9._-]+")))) {
             throw new IllegalArgumentException("invalid join endpoint: " + endpoint);
@@ -65,14 +65,15 @@ public record JoinToken(
     }
 
     /** Creates a token with a random ID and secret. */
-    public static JoinToken draw(
+    public static JoinToken generate(
             SecureRandom random,
             long clusterId,
             List<SpkiPin> pins,
             @Nullable Role role,
             Instant expires,
             List<PeerAddress> endpoints) {
-        return new JoinToken(clusterId, TokenId.draw(random), TokenSecret.draw(random), pins, role, expires, endpoints);
+        return new JoinToken(
+                clusterId, TokenId.generate(random), TokenSecret.generate(random), pins, role, expires, endpoints);
     }
 
     /**

@@ -72,7 +72,7 @@ final class TokenCodec {
             throw new MalformedTokenException(
                     "This version does not support the token's format. Install the version that the cluster runs.");
         }
-        requireWhole(text, bytes);
+        requireComplete(text, bytes);
         int end = bytes.length - CRC_BYTES;
         if (ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
             throw new MalformedTokenException("The token is corrupt: its checksum does not match. Copy it again.");
@@ -93,7 +93,7 @@ final class TokenCodec {
         return Base64.getUrlDecoder().decode(whole);
     }
 
-    private static void requireWhole(String text, byte[] bytes) {
+    private static void requireComplete(String text, byte[] bytes) {
         if (bytes.length < LENGTH_END) {
             throw new MalformedTokenException("Token is incomplete: it is cut off after the first few characters");
         }

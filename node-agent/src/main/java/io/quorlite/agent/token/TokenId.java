@@ -15,7 +15,7 @@ public record TokenId(int value) {
         }
     }
 
-    static TokenId draw(SecureRandom random) {
+    static TokenId generate(SecureRandom random) {
         return new TokenId(random.nextInt(1 << (DIGITS * BITS_A_DIGIT)));
     }
 

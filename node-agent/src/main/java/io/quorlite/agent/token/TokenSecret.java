@@ -22,7 +22,7 @@ public final class TokenSecret {
         this.bytes = bytes;
     }
 
-    static TokenSecret draw(SecureRandom random) {
+    static TokenSecret generate(SecureRandom random) {
         byte[] bytes = new byte[LENGTH];
         random.nextBytes(bytes);
         return new TokenSecret(bytes);

@@ -21,12 +21,12 @@ import java.util.concurrent.TimeoutException;
 
 /** A blocking client that sends spans to a collector with OTLP over HTTP. */
 final class Collector {
-    static final Duration ANSWER = Duration.ofSeconds(10);
-    private static final int ANSWER_BYTES_MAX = 1 << 16;
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int RESPONSE_BYTES_MAX = 1 << 16;
 
     private final URI address;
     private final JsonObject resource = new JsonObject();
-    private final Duration patience;
+    private final Duration timeout;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -34,10 +34,10 @@ final class Collector {
      * Creates a client.
      *
      * @param origin the OpenTelemetry resource attributes of the node
-     * @param patience the timeout for a whole request, from connecting to the end of the response
+     * @param timeout the timeout for a whole request, from connecting to the end of the response
      */
-    Collector(URI endpoint, Map<String, String> origin, Duration patience) {
-        this.patience = patience;
+    Collector(URI endpoint, Map<String, String> origin, Duration timeout) {
+        this.timeout = timeout;
         this.address = URI.create(endpoint.toString().replaceFirst("/+$", "") + "/v1/traces");
         JsonArray attributes = new JsonArray();
         origin.forEach((key, value) -> attributes.add(Span.attribute(key, "stringValue", value)));
@@ -59,15 +59,15 @@ final class Collector {
         CompletableFuture<HttpResponse<Void>> answer = client.sendAsync(
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(
-                        bytes -> text.write(bytes, 0, Math.min(bytes.length, ANSWER_BYTES_MAX - text.size())))));
+                        bytes -> text.write(bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - text.size())))));
         try {
-            int status = answer.get(patience.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            int status = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
             if (status / 100 != 2) {
                 throw new IOException("the trace collector responded with HTTP status " + status);
             }
             return Math.min(spans.size(), rejected(text.toString(StandardCharsets.UTF_8)));
         } catch (TimeoutException e) {
-            throw new IOException("the trace collector did not respond within " + patience.toMillis() + " ms", e);
+            throw new IOException("the trace collector did not respond within " + timeout.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } finally {

@@ -17,12 +17,12 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
     /**
      * Reads the settings. Returns empty if no tracing endpoint is configured.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if a setting is invalid
+     * @throws io.quorlite.agent.refusal.AgentException if a setting is invalid
      */
     public static Optional<TraceSettings> of(Configuration configuration) {
         long samples = configuration.number(Key.TRACING_SAMPLES, 0);
         if (samples > MILLION) {
-            throw configuration.wrong(Key.TRACING_SAMPLES, "must be at most 1000000, not " + samples);
+            throw configuration.invalid(Key.TRACING_SAMPLES, "must be at most 1000000, not " + samples);
         }
         String endpoint = configuration.text(Key.TRACING_ENDPOINT).strip();
         return endpoint.isEmpty()
@@ -44,7 +44,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
         } catch (URISyntaxException e) {
             // reported below
         }
-        throw configuration.wrong(
+        throw configuration.invalid(
                 Key.TRACING_ENDPOINT,
                 "must be an HTTP or HTTPS URL such as http://127.0.0.1:4318, without credentials, query"
                         + " or fragment");

@@ -52,7 +52,7 @@ public final class Traces implements CallListener, AutoCloseable {
      * @param origin the OpenTelemetry resource attributes of the node
      */
     public static Traces start(URI endpoint, int samplesPerMillion, Map<String, String> origin) {
-        Traces traces = new Traces(new Collector(endpoint, origin, Collector.ANSWER), samplesPerMillion);
+        Traces traces = new Traces(new Collector(endpoint, origin, Collector.TIMEOUT), samplesPerMillion);
         traces.sender.setDaemon(true);
         traces.sender.start();
         return traces;

@@ -2,8 +2,8 @@ package io.quorlite.agent.upgrade;
 
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.files.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,7 +27,7 @@ public final class ChangeFile {
     /**
      * Locks out other upgrade commands on this node until the returned channel is closed or this process exits.
      *
-     * @throws Refusal if another command holds the lock
+     * @throws AgentException if another command holds the lock
      */
     FileChannel lock() throws IOException {
         DurableFile.makePrivateDirectory(directory);
@@ -35,7 +35,7 @@ public final class ChangeFile {
                 FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (channel.tryLock() == null) {
             channel.close();
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "UNDER_WAY",
                     "Another upgrade or rollback is in progress on this node.",
@@ -48,11 +48,13 @@ public final class ChangeFile {
      * Returns the last change, whatever its outcome, or empty if there has been none since the last upgrade was
      * finalized.
      */
-    public Optional<Change> read() throws IOException {
-        return Files.exists(file()) ? Optional.of(Json.read(Files.readString(file()), Change.class)) : Optional.empty();
+    public Optional<UpgradeState> read() throws IOException {
+        return Files.exists(file())
+                ? Optional.of(Json.read(Files.readString(file()), UpgradeState.class))
+                : Optional.empty();
     }
 
-    void write(Change change) throws IOException {
+    void write(UpgradeState change) throws IOException {
         DurableFile.makePrivateDirectory(directory);
         DurableFile.replace(file(), Json.write(change) + "\n", DurableFile.OWNER_ONLY);
     }

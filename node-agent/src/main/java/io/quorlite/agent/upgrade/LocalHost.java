@@ -5,9 +5,9 @@ import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.admin.NodeStatus;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Version;
-import io.quorlite.agent.node.Background;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.service.ServiceProgram;
 import io.quorlite.directory.StoppedDirectory;
@@ -34,8 +34,8 @@ final class LocalHost implements NodeHost {
 
     private final DataFolder folder;
     private final Duration startMax;
-    private final Progress progress;
-    private final Background background;
+    private final UpgradeListener progress;
+    private final BackgroundProcess background;
     private final Path kept;
 
     /**
@@ -43,18 +43,18 @@ final class LocalHost implements NodeHost {
      *
      * @param startMax the maximum time for a started node to become ready
      */
-    LocalHost(DataFolder folder, Duration startMax, Progress progress) {
+    LocalHost(DataFolder folder, Duration startMax, UpgradeListener progress) {
         this.folder = folder;
         this.startMax = startMax;
         this.progress = progress;
-        this.background = new Background(folder);
+        this.background = new BackgroundProcess(folder);
         this.kept = folder.upgrade().resolve("database");
     }
 
     /**
      * Checks that this process could start the node again after stopping it.
      *
-     * @throws Refusal if that requires another user, or an unmanaged service supervises the node
+     * @throws AgentException if that requires another user, or an unmanaged service supervises the node
      */
     void requireOwn() throws IOException {
         Optional<InstalledService> service = InstalledService.of(folder);
@@ -62,7 +62,7 @@ final class LocalHost implements NodeHost {
             requireNoSupervisor();
             background.requireOwner();
         } else if (!System.getProperty("user.name").equals("root")) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "NOT_ROOT",
                     "This node runs as the system service " + service.get().name()
@@ -77,18 +77,18 @@ final class LocalHost implements NodeHost {
                 ? Optional.empty()
                 : Supervisor.of(process.get().pid(), folder.log());
         if (supervisor.isPresent()) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "SUPERVISED",
                     "This node is managed by " + supervisor.get()
                             + ", a service that was not created by 'node-agent service install'.",
-                    "Change that service to run " + Background.launcher().get(0)
+                    "Change that service to run " + BackgroundProcess.launcher().get(0)
                             + ", then restart it while all nodes are healthy. To check their health: node-agent status");
         }
     }
 
     @Override
-    public Optional<Program> running() throws IOException {
+    public Optional<NodeBinary> running() throws IOException {
         Optional<ProcessHandle> process = background.process();
         if (process.isEmpty()) {
             return Optional.empty();
@@ -96,20 +96,20 @@ final class LocalHost implements NodeHost {
         String version = new AdminClient(new Endpoint.Local(folder.adminSocket()), null)
                 .get("/v1/node", NodeStatus.class, CALL)
                 .version();
-        Program program = Program.of(process.get().pid(), version);
+        NodeBinary program = NodeBinary.of(process.get().pid(), version);
         Optional<InstalledService> service = InstalledService.of(folder);
         return Optional.of(
                 service.isEmpty() ? program : program.startedBy(service.get().definition(program.command())));
     }
 
     /** Returns the program that the node runs, or empty if the node is not running or not ready. */
-    Optional<Program> serving() throws IOException, InterruptedException {
+    Optional<NodeBinary> serving() throws IOException, InterruptedException {
         if (background.process().isEmpty()) {
             return Optional.empty();
         }
         try {
             var unused = background.awaitReady(null, true, LEADERLESS_MAX, this::seen);
-        } catch (Refusal refusal) {
+        } catch (AgentException refusal) {
             return Optional.empty();
         }
         return running();
@@ -118,8 +118,8 @@ final class LocalHost implements NodeHost {
     /**
      * Returns this process's own version as the upgrade target, with the arguments and environment of {@code before}.
      */
-    Program thisProgram(Program before) throws IOException {
-        Program own = before.replacedBy(Background.launcher(), Version.current(), System.getenv());
+    NodeBinary thisProgram(NodeBinary before) throws IOException {
+        NodeBinary own = before.replacedBy(BackgroundProcess.launcher(), Version.current(), System.getenv());
         Optional<InstalledService> service = InstalledService.of(folder);
         return service.isEmpty() ? own : own.startedBy(service.get().definition(ServiceProgram.ofThisProcess()));
     }
@@ -144,7 +144,7 @@ final class LocalHost implements NodeHost {
 
     private boolean endOf(ProcessHandle process) throws InterruptedException {
         return background.stop(
-                process, STOP_MAX, () -> progress.underWay("waiting for the node to transfer its roles and exit"));
+                process, STOP_MAX, () -> progress.inProgress("waiting for the node to transfer its roles and exit"));
     }
 
     private Path startedFile() {
@@ -152,23 +152,23 @@ final class LocalHost implements NodeHost {
     }
 
     @Override
-    public void keepDatabase() throws IOException {
-        forgetDatabase();
+    public void saveDatabaseCopy() throws IOException {
+        deleteDatabaseCopy();
         DurableFile.makePrivateDirectory(kept);
         try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-            stopped.keepDatabase(kept);
+            stopped.saveRollbackCopy(kept);
         }
     }
 
     @Override
-    public boolean putBackDatabase() throws IOException {
+    public boolean restoreDatabaseCopy() throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-            return Files.isDirectory(kept) && stopped.putBackDatabase(kept);
+            return Files.isDirectory(kept) && stopped.restoreRollbackCopy(kept);
         }
     }
 
     @Override
-    public void forgetDatabase() throws IOException {
+    public void deleteDatabaseCopy() throws IOException {
         if (Files.isDirectory(kept)) {
             try (Stream<Path> files = Files.walk(kept)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -179,7 +179,7 @@ final class LocalHost implements NodeHost {
     }
 
     @Override
-    public void start(Program program) throws IOException, InterruptedException {
+    public void start(NodeBinary program) throws IOException, InterruptedException {
         Optional<InstalledService> installed = InstalledService.of(folder);
         if (!runs(program)) {
             stop();
@@ -197,8 +197,9 @@ final class LocalHost implements NodeHost {
         if (installed.isPresent()) {
             InstalledService service = installed.get();
             var unused = background.awaitReady(
-                    () -> service.ended()
-                            .map(ended -> Background.ended(ended.exitValue(), ended.words(), service.log())),
+                    () -> service.startFailure()
+                            .map(ended ->
+                                    BackgroundProcess.startFailure(ended.exitValue(), ended.words(), service.log())),
                     service.log(),
                     true,
                     startMax,
@@ -208,17 +209,17 @@ final class LocalHost implements NodeHost {
         }
     }
 
-    private boolean runs(Program program) throws IOException {
+    private boolean runs(NodeBinary program) throws IOException {
         try {
             return running().filter(program::isSameAs).isPresent();
-        } catch (Refusal e) {
+        } catch (AgentException e) {
             return false; // a process is running but does not respond
         }
     }
 
     private void seen(NodeStatus status) {
         if (!status.ready()) {
-            progress.underWay("waiting for the node to become ready: "
+            progress.inProgress("waiting for the node to become ready: "
                     + (status.leaderId() == null ? "it has no leader" : "it is catching up"));
         }
     }

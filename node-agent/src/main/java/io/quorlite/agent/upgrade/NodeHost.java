@@ -9,26 +9,26 @@ import java.util.Optional;
  */
 interface NodeHost {
     /** Returns the program that the node runs, or empty if the node is not running. */
-    Optional<Program> running() throws IOException;
+    Optional<NodeBinary> running() throws IOException;
 
     /** Stops the node gracefully. Does nothing if it is not running. */
     void stop() throws IOException, InterruptedException;
 
     /** Saves a copy of the stopped node's database, replacing any earlier copy. */
-    void keepDatabase() throws IOException;
+    void saveDatabaseCopy() throws IOException;
 
     /**
      * Restores the saved database copy. Returns false and changes nothing if the Raft log no longer reaches back to the
      * copy.
      */
-    boolean putBackDatabase() throws IOException;
+    boolean restoreDatabaseCopy() throws IOException;
 
-    void forgetDatabase() throws IOException;
+    void deleteDatabaseCopy() throws IOException;
 
     /**
      * Starts the node with {@code program} and waits until it has caught up and is ready.
      *
-     * @throws io.quorlite.agent.refusal.Refusal if the node exits or the wait times out
+     * @throws io.quorlite.agent.refusal.AgentException if the node exits or the wait times out
      */
-    void start(Program program) throws IOException, InterruptedException;
+    void start(NodeBinary program) throws IOException, InterruptedException;
 }

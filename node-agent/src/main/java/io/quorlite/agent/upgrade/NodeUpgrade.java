@@ -1,8 +1,8 @@
 package io.quorlite.agent.upgrade;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -21,26 +21,26 @@ public final class NodeUpgrade {
     private final DataFolder folder;
     private final ChangeFile file;
     private final LocalHost host;
-    private final Cluster cluster;
-    private final Changeover changeover;
-    private final Progress progress;
-    private final Duration turnMax;
+    private final UpgradeCoordinator cluster;
+    private final VersionSwitch changeover;
+    private final UpgradeListener progress;
+    private final Duration lockTimeout;
     private final Duration startMax;
 
     /**
      * Creates an upgrade.
      *
-     * @param turnMax the maximum time to wait for other nodes' upgrades
+     * @param lockTimeout the maximum time to wait for other nodes' upgrades
      * @param startMax the maximum time for a started node to become ready
      */
-    public NodeUpgrade(DataFolder folder, Progress progress, Duration turnMax, Duration startMax) {
+    public NodeUpgrade(DataFolder folder, UpgradeListener progress, Duration lockTimeout, Duration startMax) {
         this.folder = folder;
         this.file = new ChangeFile(folder);
         this.host = new LocalHost(folder, startMax, progress);
-        this.cluster = new Cluster(folder, progress);
-        this.changeover = new Changeover(host, file, progress);
+        this.cluster = new UpgradeCoordinator(folder, progress);
+        this.changeover = new VersionSwitch(host, file, progress);
         this.progress = progress;
-        this.turnMax = turnMax;
+        this.lockTimeout = lockTimeout;
         this.startMax = startMax;
     }
 
@@ -59,68 +59,68 @@ public final class NodeUpgrade {
     public Done upgrade() throws IOException, InterruptedException {
         host.requireOwn();
         try (FileChannel lock = file.lock()) {
-            return upgradeAlone();
+            return upgradeLocked();
         }
     }
 
-    private Done upgradeAlone() throws IOException, InterruptedException {
-        Optional<Change> interrupted = interrupted();
+    private Done upgradeLocked() throws IOException, InterruptedException {
+        Optional<UpgradeState> interrupted = interrupted();
         if (interrupted.isPresent()) {
-            Change change = interrupted.get();
-            finish(change.goesBack() ? change : change.toward(host.thisProgram(change.from())));
+            UpgradeState change = interrupted.get();
+            finish(change.goesBack() ? change : change.withTarget(host.thisProgram(change.from())));
         }
-        Program running = running();
-        Program target = host.thisProgram(running);
+        NodeBinary running = running();
+        NodeBinary target = host.thisProgram(running);
         String self = cluster.self();
         if (!running.isSameAs(target)) {
-            Requirements.goTogether(Readiness.version(cluster.status()), running, target);
-            Requirements.beside(running, target);
-            Requirements.usable(running, folder); // needed for a rollback
-            change(self, Change.to(running, target));
+            Requirements.requireCompatible(Readiness.version(cluster.status()), running, target);
+            Requirements.requireSeparateInstall(running, target);
+            Requirements.requireUsable(running, folder); // needed for a rollback
+            change(self, UpgradeState.to(running, target));
         }
-        cluster.endTurn(self);
+        cluster.releaseLock(self);
         String before = interrupted.map(change -> change.from().version()).orElse(running.version());
         return new Done(self, before, target.version());
     }
 
     /** Rolls the node back to the version that it ran before the last upgrade, keeping the current data. */
-    public Done goBack() throws IOException, InterruptedException {
+    public Done rollBack() throws IOException, InterruptedException {
         host.requireOwn();
         try (FileChannel lock = file.lock()) {
-            return goBackAlone();
+            return rollBackLocked();
         }
     }
 
-    private Done goBackAlone() throws IOException, InterruptedException {
-        Optional<Change> interrupted = interrupted();
+    private Done rollBackLocked() throws IOException, InterruptedException {
+        Optional<UpgradeState> interrupted = interrupted();
         if (interrupted.isPresent()) {
-            Change change = interrupted.get();
+            UpgradeState change = interrupted.get();
             if (change.goesBack()) {
                 finish(change);
             } else {
-                comeBack(change);
+                revert(change);
             }
             String self = cluster.self();
-            cluster.endTurn(self);
+            cluster.releaseLock(self);
             return new Done(self, change.to().version(), running().version());
         }
-        Program running = running();
+        NodeBinary running = running();
         Release version = Readiness.version(cluster.status());
-        Change made = file.read()
-                .filter(change -> change.step() == Change.Step.DONE && !change.goesBack())
+        UpgradeState made = file.read()
+                .filter(change -> change.step() == UpgradeState.Step.DONE && !change.goesBack())
                 .filter(change -> running.isSameAs(change.to()))
-                .orElseThrow(() -> Requirements.nothingToTakeBack(version, running));
-        Requirements.notFinal(version, made.from());
-        Requirements.usable(made.from(), folder);
+                .orElseThrow(() -> Requirements.nothingToRollBack(version, running));
+        Requirements.requireNotFinalized(version, made.from());
+        Requirements.requireUsable(made.from(), folder);
         String self = cluster.self();
-        change(self, made.back());
-        cluster.endTurn(self);
+        change(self, made.rollback());
+        cluster.releaseLock(self);
         return new Done(self, running.version(), made.from().version());
     }
 
-    private Program running() throws IOException {
+    private NodeBinary running() throws IOException {
         return host.running()
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new AgentException(
                         ExitCode.UNREACHABLE,
                         "NOT_RUNNING",
                         "The node in " + folder.root() + " is not running.",
@@ -129,14 +129,15 @@ public final class NodeUpgrade {
     }
 
     /** Returns the interrupted change, if any. A recorded change that never stopped the node does not count. */
-    private Optional<Change> interrupted() throws IOException {
-        Optional<Change> last = file.read().filter(Change::isUnderWay);
+    private Optional<UpgradeState> interrupted() throws IOException {
+        Optional<UpgradeState> last = file.read().filter(UpgradeState::isInProgress);
         boolean begun = last.isPresent()
-                && (last.get().step() != Change.Step.LEAVING || host.running().isEmpty());
+                && (last.get().step() != UpgradeState.Step.LEAVING
+                        || host.running().isEmpty());
         return begun ? last : Optional.empty();
     }
 
-    private void finish(Change change) throws IOException, InterruptedException {
+    private void finish(UpgradeState change) throws IOException, InterruptedException {
         progress.done("resuming", "the interrupted upgrade or rollback");
         resume(change);
     }
@@ -145,36 +146,36 @@ public final class NodeUpgrade {
      * Resumes an interrupted change. Another node may hold the upgrade lock by now, so a node that is serving and needs
      * a restart acquires it again. A node that is already down continues without it.
      */
-    private void resume(Change change) throws IOException, InterruptedException {
-        Optional<Program> serving = host.serving();
+    private void resume(UpgradeState change) throws IOException, InterruptedException {
+        Optional<NodeBinary> serving = host.serving();
         if (serving.isEmpty() || serving.get().isSameAs(change.wanted())) {
             changeover.run(change);
         } else {
-            change(cluster.self(), change.anew());
+            change(cluster.self(), change.restarted());
         }
     }
 
     /** Reverts an interrupted upgrade, because the operator has requested a rollback. */
-    private void comeBack(Change change) throws IOException, InterruptedException {
+    private void revert(UpgradeState change) throws IOException, InterruptedException {
         try {
-            resume(change.failed(new Refusal(ExitCode.INTERRUPTED, "The upgrade was interrupted.")));
-        } catch (Refusal refusal) {
-            if (!refusal.code().equals(Changeover.TAKEN_BACK)) {
+            resume(change.failed(new AgentException(ExitCode.INTERRUPTED, "The upgrade was interrupted.")));
+        } catch (AgentException refusal) {
+            if (!refusal.code().equals(VersionSwitch.TAKEN_BACK)) {
                 throw refusal;
             }
         }
     }
 
-    private void change(String self, Change change) throws IOException, InterruptedException {
+    private void change(String self, UpgradeState change) throws IOException, InterruptedException {
         // The lock must last for the stop, the database copy and the start, and for a possible revert.
         long bytes = Files.size(folder.root().resolve("db").resolve("quorlite.db"));
         Duration longest = startMax.multipliedBy(3).plusSeconds(bytes / BYTES_A_SECOND);
-        cluster.awaitTurn(self, change.wanted().version(), turnMax, longest);
+        cluster.acquireLock(self, change.wanted().version(), lockTimeout, longest);
         try {
             changeover.run(change);
-        } catch (Refusal refusal) {
-            if (refusal.code().equals(Changeover.TAKEN_BACK)) {
-                cluster.endTurn(self);
+        } catch (AgentException refusal) {
+            if (refusal.code().equals(VersionSwitch.TAKEN_BACK)) {
+                cluster.releaseLock(self);
             }
             throw refusal;
         }

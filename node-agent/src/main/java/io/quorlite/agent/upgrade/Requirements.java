@@ -1,8 +1,8 @@
 package io.quorlite.agent.upgrade;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The preconditions for stopping a node to change its version. Each check throws a {@code Refusal} if it fails.
+ * The preconditions for stopping a node to change its version. Each check throws a {@code AgentException} if it fails.
  * Stateless.
  */
 final class Requirements {
     private Requirements() {}
 
     /** Checks that the upgrade neither skips a minor version nor is a downgrade. */
-    static void goTogether(Release cluster, Program running, Program target) {
+    static void requireCompatible(Release cluster, NodeBinary running, NodeBinary target) {
         Optional<Release> to = Release.of(target.version());
         Optional<Release> from = Release.of(running.version());
         if (to.isEmpty() || from.isEmpty()) {
@@ -47,17 +47,17 @@ final class Requirements {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
-    private static Refusal skew(String message, String hint) {
-        return new Refusal(ExitCode.VERSION_SKEW, "VERSION_SKEW", message, hint);
+    private static AgentException skew(String message, String hint) {
+        return new AgentException(ExitCode.VERSION_SKEW, "VERSION_SKEW", message, hint);
     }
 
     /**
      * Checks that the new version is installed beside the old one. A version that was overwritten in place could not be
      * rolled back to.
      */
-    static void beside(Program running, Program target) {
+    static void requireSeparateInstall(NodeBinary running, NodeBinary target) {
         if (running.command().equals(target.command())) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "REPLACED",
                     "Version " + target.version() + " was installed over version " + running.version()
@@ -71,15 +71,15 @@ final class Requirements {
      * Checks that the cluster version is not newer than {@code former}. After finalization the data may use features
      * that older versions cannot read.
      */
-    static void notFinal(Release cluster, Program former) {
+    static void requireNotFinalized(Release cluster, NodeBinary former) {
         if (Release.of(former.version())
                 .filter(release -> release.compareTo(cluster) < 0)
                 .isPresent()) {
-            throw isFinal(cluster);
+            throw finalizedError(cluster);
         }
     }
 
-    private static Refusal isFinal(Release cluster) {
+    private static AgentException finalizedError(Release cluster) {
         return skew(
                 "Cannot roll back: the cluster is finalized at version " + cluster
                         + ", and older versions cannot open its data.",
@@ -88,10 +88,10 @@ final class Requirements {
     }
 
     /** Returns the error that explains why the node has no version to roll back to. */
-    static Refusal nothingToTakeBack(Release cluster, Program running) {
+    static AgentException nothingToRollBack(Release cluster, NodeBinary running) {
         return Release.of(running.version()).filter(cluster::equals).isPresent()
-                ? isFinal(cluster)
-                : new Refusal(
+                ? finalizedError(cluster)
+                : new AgentException(
                         ExitCode.CONFLICT,
                         "NOT_UPGRADED",
                         "Nothing to roll back: this node was not upgraded with 'upgrade run', or has already been"
@@ -100,10 +100,10 @@ final class Requirements {
     }
 
     /** Checks that the previous version is still installed and accepts the current configuration. */
-    static void usable(Program former, DataFolder folder) throws IOException, InterruptedException {
+    static void requireUsable(NodeBinary former, DataFolder folder) throws IOException, InterruptedException {
         Path launcher = Path.of(former.command().get(0));
         if (!Files.isExecutable(launcher)) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.CONFLICT,
                     "PROGRAM_GONE",
                     "Version " + former.version() + " is needed for a rollback, but " + launcher
@@ -118,7 +118,7 @@ final class Requirements {
         process.getOutputStream().close();
         String words = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new Refusal(
+            throw new AgentException(
                     ExitCode.USAGE,
                     "SETTINGS",
                     "Version " + former.version() + " rejects the current configuration: " + words.strip(),

@@ -45,7 +45,7 @@ public final class UpgradeCheck {
             Map<String, String> defaults) {}
 
     public static List<Finding> findings(ClusterStatus status, Host host) {
-        return findings(status, host, Cluster::answers);
+        return findings(status, host, UpgradeCoordinator::acceptsConnections);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class UpgradeCheck {
                 members(status, answers),
                 clients(status),
                 backup(status),
-                room(host),
+                diskSpace(host),
                 settings(host));
     }
 
@@ -114,16 +114,16 @@ public final class UpgradeCheck {
                 : pass("last backup", text);
     }
 
-    private static Finding room(Host host) {
+    private static Finding diskSpace(Host host) {
         long needed = host.databaseBytes() + host.databaseBytes() / 8 + SPARE_BYTES;
-        String text = Sizes.words(host.freeBytes()) + " of disk space free; the rollback copy of the database needs "
-                + Sizes.words(host.databaseBytes());
+        String text = Sizes.format(host.freeBytes()) + " of disk space free; the rollback copy of the database needs "
+                + Sizes.format(host.databaseBytes());
         return host.freeBytes() < needed
                 ? new Finding(
                         "room",
                         text,
                         Verdict.REJECT,
-                        "free another " + Sizes.words(needed - host.freeBytes()) + " of disk space")
+                        "free another " + Sizes.format(needed - host.freeBytes()) + " of disk space")
                 : pass("room", text);
     }
 

@@ -39,7 +39,7 @@ class ActivityLogTest {
             assertThat(log.since(first.step()).samples()).isEmpty();
 
             for (int i = 0; i < ActivityLog.SAMPLES_MAX + 10; i++) {
-                log.note(Kind.BACKUP, "backup " + i);
+                log.record(Kind.BACKUP, "backup " + i);
                 log.step();
             }
             Activity all = log.since(0);

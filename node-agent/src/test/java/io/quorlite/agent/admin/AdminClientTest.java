@@ -3,11 +3,11 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.ErrorReply;
-import io.quorlite.agent.http.HttpReply;
 import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class AdminClientTest {
 
     @Test
     void writeWithLostResponseReportsUnknownOutcome() throws Exception {
-        Refusal refusal = refusalOf("DELETE");
+        AgentException refusal = errorAfterDisconnect("DELETE");
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(refusal.code()).isEqualTo(AdminClient.NO_ANSWER);
@@ -46,12 +46,12 @@ final class AdminClientTest {
 
     @Test
     void readWithLostResponseReportsUnreachable() throws Exception {
-        assertThat(refusalOf("GET").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(errorAfterDisconnect("GET").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
 
     @Test
     void missingSocketReportsUnreachable() {
-        Refusal refusal = refusalFrom(directory.resolve("none"), "DELETE");
+        AgentException refusal = errorFrom(directory.resolve("none"), "DELETE");
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
@@ -63,7 +63,7 @@ final class AdminClientTest {
         AdminClient client = new AdminClient(Endpoint.parse("https://127.0.0.1:2382"), null);
         IOException alert = new SSLHandshakeException("Received fatal alert: bad_certificate");
 
-        Refusal refusal = client.failed(method, new HttpReply.LostException(alert), LONG);
+        AgentException refusal = client.failed(method, new AdminResponse.ResponseLostException(alert), LONG);
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.IDENTITY);
     }
@@ -74,7 +74,7 @@ final class AdminClientTest {
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(socket));
             CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> answer(server, "SSH-2.0-OpenSSH"));
-            Refusal refusal = refusalFrom(socket, "GET");
+            AgentException refusal = errorFrom(socket, "GET");
             answered.join();
 
             assertThat(refusal.text()).contains("is not a node agent's admin API", "port 2382");
@@ -84,17 +84,18 @@ final class AdminClientTest {
     /** Uses the response of release 0.1 to {@code kv get}. */
     @Test
     void reportsUnknownPathAsOlderNodeVersion() {
-        Refusal told = new Refusal(ExitCode.USAGE, "NOT_FOUND", "there is no /v1/keys/value", "");
-        HttpReply reply = new HttpReply(404, Json.write(ErrorReply.of(told)));
+        AgentException told = new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no /v1/keys/value", "");
+        AdminResponse reply = new AdminResponse(404, Json.write(ErrorReply.of(told)));
         AdminClient here = new AdminClient(new Endpoint.Local(directory), null);
         AdminClient leader = new AdminClient(Endpoint.parse("https://127.0.0.1:2382"), null);
 
-        Refusal refusal = here.refusal("/v1/keys/value?key=a", reply);
+        AgentException refusal = here.error("/v1/keys/value?key=a", reply);
 
         assertThat(refusal.exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
         assertThat(refusal.text()).contains("older version", "node-agent restart");
-        assertThat(leader.refusal("/v1/keys/value", reply).text()).contains("https://127.0.0.1:2382", "Upgrade that node");
-        assertThat(here.refusal("/v1/members/n2", reply).text()).isEqualTo(told.text());
+        assertThat(leader.error("/v1/keys/value", reply).text())
+                .contains("https://127.0.0.1:2382", "Upgrade that node");
+        assertThat(here.error("/v1/members/n2", reply).text()).isEqualTo(told.text());
     }
 
     private static void answer(ServerSocketChannel server, String text) {
@@ -107,23 +108,23 @@ final class AdminClientTest {
     }
 
     /** Returns the error from a node that reads the request and disconnects without responding. */
-    private Refusal refusalOf(String method) throws Exception {
+    private AgentException errorAfterDisconnect(String method) throws Exception {
         Path socket = directory.resolve("admin.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             server.bind(UnixDomainSocketAddress.of(socket));
-            CompletableFuture<Void> gone = CompletableFuture.runAsync(() -> readAndGo(server));
-            Refusal refusal = refusalFrom(socket, method);
+            CompletableFuture<Void> gone = CompletableFuture.runAsync(() -> readAndDisconnect(server));
+            AgentException refusal = errorFrom(socket, method);
             gone.join();
             return refusal;
         }
     }
 
-    private static Refusal refusalFrom(Path socket, String method) {
+    private static AgentException errorFrom(Path socket, String method) {
         AdminClient client = new AdminClient(new Endpoint.Local(socket), null);
-        return catchThrowableOfType(Refusal.class, () -> client.call(method, "/v1/members/n2", null, LONG));
+        return catchThrowableOfType(AgentException.class, () -> client.call(method, "/v1/members/n2", null, LONG));
     }
 
-    private static void readAndGo(ServerSocketChannel server) {
+    private static void readAndDisconnect(ServerSocketChannel server) {
         try (SocketChannel caller = server.accept()) {
             caller.read(ByteBuffer.allocate(4096));
         } catch (IOException e) {

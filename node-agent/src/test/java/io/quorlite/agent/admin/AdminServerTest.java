@@ -3,7 +3,7 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.pki.Credentials;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
@@ -47,7 +47,7 @@ final class AdminServerTest {
 
     private final TestPki pki = new TestPki();
     private final CountDownLatch quorum = new CountDownLatch(1); // simulates a lost quorum
-    private final List<Socket> strangers = new ArrayList<>();
+    private final List<Socket> sockets = new ArrayList<>();
     private final Credentials admin =
             pki.issue(LeafIdentity.admin(TestPki.CLUSTER, "admin"), LeafCertificates.LIFETIME, Instant.now());
     private final Routes routes = new Routes()
@@ -57,8 +57,8 @@ final class AdminServerTest {
                 quorum.await();
                 return "";
             })
-            .addPrompt("GET", "/readyz", Access.ANYONE, request -> new CompletableFuture<>())
-            .addPrompt(
+            .addAsync("GET", "/readyz", Access.ANYONE, request -> new CompletableFuture<>())
+            .addAsync(
                     "GET",
                     "/livez",
                     Access.ANYONE,
@@ -69,14 +69,15 @@ final class AdminServerTest {
     private void start() throws IOException {
         port = new PeerAddress("127.0.0.1", FreePorts.drawOne());
         TlsIdentity identity = pki.identity(pki.node(1)).tls();
-        server.listen(port, identity, (certificate, address) -> new Caller(Caller.Kind.ADMIN, "admin", address));
+        server.listen(
+                port, identity, (certificate, address) -> new AdminCaller(AdminCaller.Kind.ADMIN, "admin", address));
         server.listen(directory.resolve("admin.sock"));
     }
 
     @AfterEach
     void stop() throws IOException {
         quorum.countDown();
-        for (Socket socket : strangers) {
+        for (Socket socket : sockets) {
             socket.close();
         }
         server.close();
@@ -86,13 +87,13 @@ final class AdminServerTest {
     void slowUnauthenticatedRequestsDoNotBlockOthers() throws Exception {
         start();
         for (int i = 0; i < 12; i++) {
-            send(stranger(), "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
-            send(stranger(), "GET /readyz HTTP/1.1\r\nHost: x\r\n\r\n");
+            send(unauthenticatedSocket(), "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n");
+            send(unauthenticatedSocket(), "GET /readyz HTTP/1.1\r\nHost: x\r\n\r\n");
         }
 
         assertThat(local()).isEqualTo(ANSWER);
         assertThat(remote()).isEqualTo(ANSWER);
-        assertThat(exchange(stranger(), "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"))
+        assertThat(exchange(unauthenticatedSocket(), "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .as("and a probe that needs no quorum")
                 .contains("200");
     }
@@ -101,12 +102,12 @@ final class AdminServerTest {
     void evictsIdleUnauthenticatedConnections() throws Exception {
         start();
         for (int i = 0; i < 100; i++) {
-            strangers.add(new Socket(port.host(), port.port()));
+            sockets.add(new Socket(port.host(), port.port()));
         }
 
         assertThat(local()).isEqualTo(ANSWER);
         assertThat(remote()).isEqualTo(ANSWER);
-        assertThat(exchange(stranger(), "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"))
+        assertThat(exchange(unauthenticatedSocket(), "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .as("a newcomer among them")
                 .contains("200");
     }
@@ -118,10 +119,11 @@ final class AdminServerTest {
         start();
         remote(); // warm up: a JVM's first handshakes could exceed the timeout below
         server.close();
-        server = new AdminServer(routes, new Patience.Limits(Duration.ofSeconds(2), Duration.ofMinutes(10)));
+        server = new AdminServer(
+                routes, new RequestTimeoutHandler.Limits(Duration.ofSeconds(2), Duration.ofMinutes(10)));
         start();
         SSLSocket known = connect(AdminServer.context(pki.identity(admin).tls()));
-        SSLSocket slow = stranger();
+        SSLSocket slow = unauthenticatedSocket();
         send(known, "GET /v1/node HTTP/1.1\r\n");
 
         assertThatThrownBy(() -> {
@@ -159,7 +161,7 @@ final class AdminServerTest {
     void rejectsClientWithoutCertificate() throws Exception {
         start();
 
-        assertThat(exchange(stranger(), "GET /v1/node HTTP/1.1\r\nHost: x\r\n\r\n"))
+        assertThat(exchange(unauthenticatedSocket(), "GET /v1/node HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .contains(" 403 ");
     }
 
@@ -175,7 +177,7 @@ final class AdminServerTest {
         return client.call("GET", "/v1/node", null, LONG);
     }
 
-    private SSLSocket stranger() throws Exception {
+    private SSLSocket unauthenticatedSocket() throws Exception {
         SSLContext nobody = SSLContext.getInstance("TLS");
         nobody.init(null, new TrustManager[] {pki.identity(admin).tls().trustManager()}, null);
         return connect(nobody);
@@ -183,7 +185,7 @@ final class AdminServerTest {
 
     private SSLSocket connect(SSLContext context) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(port.host(), port.port());
-        strangers.add(socket);
+        sockets.add(socket);
         socket.startHandshake();
         return socket;
     }

@@ -3,7 +3,7 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import java.nio.channels.FileChannel;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BackupRouteTest {
     private static final AdminRequest REQUEST =
-            new AdminRequest("POST", BackupRoute.PATH, Map.of(), Map.of(), "", Caller.LOCAL, "");
+            new AdminRequest("POST", BackupRoute.PATH, Map.of(), Map.of(), "", AdminCaller.LOCAL, "");
 
     @TempDir
     Path folder;
@@ -33,7 +33,7 @@ class BackupRouteTest {
             List<FileChannel> sent = List.of(create(route), create(route));
 
             assertThatThrownBy(() -> route.create(REQUEST))
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(AgentException.class)
                     .hasMessageContaining("the limit of 2 concurrent downloads is reached");
 
             sent.get(0).close();

@@ -2,8 +2,8 @@ package io.quorlite.agent.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.admin.ClusterSummary.Answer;
-import io.quorlite.agent.admin.ClusterSummary.Known;
+import io.quorlite.agent.admin.ClusterSummary.KnownMember;
+import io.quorlite.agent.admin.ClusterSummary.MemberResponse;
 import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.replication.Member;
@@ -26,19 +26,19 @@ class ClusterSummaryTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final String ENDS = NOW.plus(Duration.ofDays(365)).toString();
 
-    private final List<Known> known = new ArrayList<>();
-    private final Map<Long, Answer> answers = new HashMap<>();
+    private final List<KnownMember> known = new ArrayList<>();
+    private final Map<Long, MemberResponse> answers = new HashMap<>();
     private final List<NodeStatus.Progress> progress = new ArrayList<>();
 
     private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
-    private @Nullable SqlRoom sqlRoom;
+    private @Nullable SqlQuotaUsage sqlRoom;
     private List<String> alarms = List.of();
     private long damaged;
     private @Nullable IndexMemory index;
 
     private void member(long id, boolean learner, MemberAttributes attributes) {
         Member member = new Member(id, "n" + id, new PeerAddress("10.0.0.1" + id, 2380), learner);
-        known.add(new Known(
+        known.add(new KnownMember(
                 member, attributes, new NodeRecord("n" + id, "10.0.0.1" + id + ":2382", "1.4.0"), id == damaged));
     }
 
@@ -96,11 +96,11 @@ class ClusterSummaryTest {
         voters(3);
         heard(2, 10L);
         heard(3, 10L);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
         disk = new NodeStatus.Disk("full", 60L << 20, 100L << 30);
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
         disk = new NodeStatus.Disk("scarce", 1L << 30, 100L << 30);
-        answers.put(3L, Answer.of(status(3, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
 
         ClusterStatus status = summary(1, 1);
 
@@ -116,32 +116,32 @@ class ClusterSummaryTest {
     @Test
     void warnsOfNearlyUsedOrInconsistentSqlQuota() {
         voters(3);
-        sqlRoom = new SqlRoom(950_000_000, 1_000_000_000);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        sqlRoom = new SqlQuotaUsage(950_000_000, 1_000_000_000);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
         assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
             assertThat(warning.code()).isEqualTo("W-SQL-QUOTA");
             assertThat(warning.text()).startsWith("SQL databases use 950 MB of their quota of 1.0 GB.");
         });
 
-        sqlRoom = new SqlRoom(100_000_000, 1_000_000_000);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        sqlRoom = new SqlQuotaUsage(100_000_000, 1_000_000_000);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
         sqlRoom = null;
-        answers.put(3L, Answer.of(status(3, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
         assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
             assertThat(warning.code()).isEqualTo("W-SQL-QUOTAS");
             assertThat(warning.text()).contains("the leader's quota applies: n1 1.0 GB, n2 1.0 GB, n3 none.");
         });
-        assertThat(summary(1, 1).sqlRoom()).isEqualTo(new SqlRoom(100_000_000, 1_000_000_000));
+        assertThat(summary(1, 1).sqlRoom()).isEqualTo(new SqlQuotaUsage(100_000_000, 1_000_000_000));
     }
 
     @Test
     void reportsCorruptionWithItsRemedy() {
         voters(3);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
         alarms = List.of("CORRUPT rebuilding");
-        answers.put(3L, Answer.of(status(3, 1, 900, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 1, 900, ENDS)));
         alarms = List.of();
 
         ClusterStatus status = summary(1, 1);
@@ -155,7 +155,7 @@ class ClusterSummaryTest {
         known.remove(1);
         answers.clear();
         alarms = List.of("CORRUPT");
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
         assertThat(summary(1, 1).degraded()).endsWith("Restore a backup: node-agent restore FILE");
     }
 
@@ -164,9 +164,9 @@ class ClusterSummaryTest {
         damaged = 3;
         voters(3);
         heard(3, 10L);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
-        answers.put(3L, Answer.failed("connection refused"));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
 
         assertThat(summary(1, 1).degraded()).startsWith("n3: its data is corrupt");
     }
@@ -175,7 +175,7 @@ class ClusterSummaryTest {
     void threeHealthyVotersTolerateOneFailure() {
         voters(3);
         for (long id = 1; id <= 3; id++) {
-            answers.put(id, Answer.of(status(id, 1, 1_000 - id, ENDS)));
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000 - id, ENDS)));
         }
 
         ClusterStatus cluster = summary(2, 1);
@@ -193,9 +193,9 @@ class ClusterSummaryTest {
     void downVoterDegradesClusterAndSuggestsRemedy() {
         voters(3);
         heard(3, 4_000L);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
-        answers.put(3L, Answer.failed("connection refused"));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
 
         ClusterStatus cluster = summary(1, 1);
 
@@ -214,9 +214,9 @@ class ClusterSummaryTest {
     @Test
     void listsUnreachableVotersWithoutQuorum() {
         voters(3);
-        answers.put(1L, Answer.of(status(1, 0, 1_000, ENDS)));
-        answers.put(2L, Answer.failed("timeout"));
-        answers.put(3L, Answer.failed("TLS: expired certificate"));
+        answers.put(1L, MemberResponse.of(status(1, 0, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.failed("timeout"));
+        answers.put(3L, MemberResponse.failed("TLS: expired certificate"));
 
         assertThat(summary(1, 0).ha()).isFalse();
         assertThat(summary(1, 0).faultTolerance()).isZero();
@@ -229,15 +229,15 @@ class ClusterSummaryTest {
     void faultToleranceDependsOnReachableVoters() {
         voters(5);
         for (long id = 1; id <= 5; id++) {
-            answers.put(id, Answer.of(status(id, 1, 1_000, ENDS)));
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
         }
         assertThat(summary(1, 1).faultTolerance()).isEqualTo(2);
 
-        answers.put(5L, Answer.failed("connection refused"));
+        answers.put(5L, MemberResponse.failed("connection refused"));
         assertThat(summary(1, 1).faultTolerance()).isEqualTo(1);
         assertThat(summary(1, 1).ha()).isTrue();
 
-        answers.put(4L, Answer.failed("timeout"));
+        answers.put(4L, MemberResponse.failed("timeout"));
         assertThat(summary(1, 1).faultTolerance()).isZero();
         assertThat(summary(1, 1).ha()).isFalse();
     }
@@ -246,7 +246,7 @@ class ClusterSummaryTest {
     void faultToleranceIsZeroWithoutLeader() {
         voters(3);
         for (long id = 1; id <= 3; id++) {
-            answers.put(id, Answer.of(status(id, 0, 1_000, ENDS)));
+            answers.put(id, MemberResponse.of(status(id, 0, 1_000, ENDS)));
         }
 
         assertThat(summary(1, 0).ha()).isFalse();
@@ -258,7 +258,7 @@ class ClusterSummaryTest {
         voters(3);
         progress.add(new NodeStatus.Progress(hex(3), 0, 10L, true));
         for (long id = 1; id <= 3; id++) {
-            answers.put(id, Answer.of(status(id, 1, 1_000, ENDS)));
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
         }
 
         assertThat(summary(1, 1).faultTolerance()).isZero();
@@ -267,9 +267,9 @@ class ClusterSummaryTest {
     @Test
     void voterWithoutLeaderAddsNoFaultTolerance() {
         voters(3);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
-        answers.put(3L, Answer.of(status(3, 0, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 0, 1_000, ENDS)));
 
         assertThat(summary(1, 1).faultTolerance()).isZero();
     }
@@ -277,8 +277,8 @@ class ClusterSummaryTest {
     @Test
     void warnsThatTwoVotersTolerateNoFailure() {
         voters(2);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
 
         ClusterStatus cluster = summary(1, 1);
 
@@ -291,9 +291,9 @@ class ClusterSummaryTest {
     void replicatingMemberWithUnreachableAdminApiIsDegradedNotDown() {
         voters(3);
         heard(3, 40L);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
-        answers.put(3L, Answer.failed("timeout"));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("timeout"));
 
         ClusterStatus cluster = summary(1, 1);
 
@@ -308,9 +308,9 @@ class ClusterSummaryTest {
         member(4, true, new MemberAttributes("", 0, Role.STANDBY, null, false, false, false));
         member(5, true, new MemberAttributes("", 0, Role.SPARE, null, true, false, false));
         for (long id = 1; id <= 4; id++) {
-            answers.put(id, Answer.of(status(id, 1, 1_000, ENDS)));
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
         }
-        answers.put(5L, Answer.failed("connection refused"));
+        answers.put(5L, MemberResponse.failed("connection refused"));
 
         ClusterStatus cluster = summary(1, 1);
 
@@ -327,7 +327,9 @@ class ClusterSummaryTest {
     void warnsOfCertificatesThatWereNotRenewed() {
         voters(1);
         answers.put(
-                1L, Answer.of(status(1, 1, 1_000, NOW.plus(Duration.ofDays(3)).toString())));
+                1L,
+                MemberResponse.of(
+                        status(1, 1, 1_000, NOW.plus(Duration.ofDays(3)).toString())));
 
         assertThat(summary(1, 1).warnings())
                 .extracting(ClusterStatus.Warning::text)
@@ -337,7 +339,8 @@ class ClusterSummaryTest {
     @Test
     void warnsOfExpiredCertificateAndExplainsRenewal() {
         voters(3);
-        answers.put(1L, Answer.of(status(1, 0, 1_000, NOW.minusSeconds(60).toString())));
+        answers.put(
+                1L, MemberResponse.of(status(1, 0, 1_000, NOW.minusSeconds(60).toString())));
 
         assertThat(summary(1, 0).warnings())
                 .singleElement()
@@ -356,7 +359,7 @@ class ClusterSummaryTest {
     void isDegradedWhileCaIsNotYetValid() {
         voters(1);
         NodeStatus local = status(1, 1, 1_000, ENDS);
-        answers.put(1L, Answer.of(local));
+        answers.put(1L, MemberResponse.of(local));
         Instant begin = NOW.plus(Duration.ofDays(2));
 
         assertThat(ClusterSummary.of(
@@ -375,7 +378,7 @@ class ClusterSummaryTest {
     void warnsOfCaThatExpiresSoon() {
         voters(1);
         NodeStatus local = status(1, 1, 1_000, ENDS);
-        answers.put(1L, Answer.of(local));
+        answers.put(1L, MemberResponse.of(local));
 
         assertThat(ClusterSummary.of(local, known, answers, ending(59), BackupStatus.NONE, NOW)
                         .warnings())
@@ -393,7 +396,7 @@ class ClusterSummaryTest {
     @Test
     void warnsOfFailedOrOverdueBackups() {
         voters(1);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
 
         assertThat(backupWarnings(3_600, null)).isEmpty();
         assertThat(backupWarnings(90_000, null)).singleElement().satisfies(warning -> {
@@ -428,10 +431,10 @@ class ClusterSummaryTest {
     @ValueSource(strings = {"CORRUPT rebuilding", "CORRUPT", "CORRUPT until disarmed"})
     void corruptVoterDoesNotCountForHighAvailability(String alarm) {
         voters(3);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
         alarms = List.of(alarm);
-        answers.put(3L, Answer.of(status(3, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
         alarms = List.of();
 
         assertThat(summary(1, 1).ha()).isFalse();
@@ -441,9 +444,9 @@ class ClusterSummaryTest {
     void voterCorruptAtStartupDoesNotCountForHighAvailability() {
         damaged = 3;
         voters(3);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
-        answers.put(2L, Answer.of(status(2, 1, 1_000, ENDS)));
-        answers.put(3L, Answer.failed("connection refused"));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
         heard(3, 10L);
 
         assertThat(summary(1, 1).ha()).isFalse();
@@ -453,7 +456,7 @@ class ClusterSummaryTest {
     void warnsOfKeyIndexNearLimitAndSuggestsHeapSize() {
         voters(1);
         index = new IndexMemory(15 << 20, 64 << 20);
-        answers.put(1L, Answer.of(status(1, 1, 1_000, ENDS)));
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
 
         assertThat(summary(1, 1).warnings())
                 .singleElement()

@@ -9,23 +9,23 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class DatabaseSummaryTest {
-    private static final DatabaseStatus WHOLE = new DatabaseStatus("app", 8_192, 0, false, false);
-    private static final DatabaseStatus LOST = new DatabaseStatus("app", 8_192, 0, true, false);
-    private static final DatabaseStatus ROOMLESS = new DatabaseStatus("app", 8_192, 7, false, true);
+    private static final DatabaseStatus INTACT = new DatabaseStatus("app", 8_192, 0, false, false);
+    private static final DatabaseStatus NEEDS_SNAPSHOT = new DatabaseStatus("app", 8_192, 0, true, false);
+    private static final DatabaseStatus NEEDS_SPACE = new DatabaseStatus("app", 8_192, 7, false, true);
 
     @Test
     void announcesSnapshotOnlyIfAnotherMemberMayHaveTheDatabase() {
-        assertThat(message(2, LOST, WHOLE)).isEqualTo("n1 needs a snapshot from another node");
-        assertThat(message(3, LOST, LOST)).isEqualTo("n1, n2 need a snapshot from another node");
-        assertThat(message(1, LOST))
+        assertThat(message(2, NEEDS_SNAPSHOT, INTACT)).isEqualTo("n1 needs a snapshot from another node");
+        assertThat(message(3, NEEDS_SNAPSHOT, NEEDS_SNAPSHOT)).isEqualTo("n1, n2 need a snapshot from another node");
+        assertThat(message(1, NEEDS_SNAPSHOT))
                 .isEqualTo("no node has an intact replica: restore a backup, or export the remaining data and drop"
                         + " the database");
     }
 
     @Test
     void reportsMemberWaitingForDiskSpace() {
-        assertThat(message(3, WHOLE, ROOMLESS, WHOLE)).isEqualTo("n2 is waiting for free disk space");
-        assertThat(message(3, WHOLE, WHOLE, WHOLE)).isEmpty();
+        assertThat(message(3, INTACT, NEEDS_SPACE, INTACT)).isEqualTo("n2 is waiting for free disk space");
+        assertThat(message(3, INTACT, INTACT, INTACT)).isEmpty();
     }
 
     private static String message(int members, DatabaseStatus... answers) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.admin.StoredEvents.Found;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the cleanup on a real store, step by step as the command does. */
 @Timeout(120)
 class EventsCleanupTest {
-    private static final EventsWish ALL = new EventsWish(false, null, null, null, null, null);
-    private static final EventsWish DRY = new EventsWish(true, null, null, null, null, null);
+    private static final EventsCleanupRequest ALL = new EventsCleanupRequest(false, null, null, null, null, null);
+    private static final EventsCleanupRequest DRY = new EventsCleanupRequest(true, null, null, null, null, null);
 
     @TempDir
     Path folder;
@@ -55,7 +55,7 @@ class EventsCleanupTest {
                 .count();
     }
 
-    private static List<EventsStep.Event> steps(EventsCleanup cleanup, EventsWish wish) throws Exception {
+    private static List<EventsStep.Event> steps(EventsCleanup cleanup, EventsCleanupRequest wish) throws Exception {
         List<EventsStep.Event> events = new ArrayList<>();
         EventsStep step = cleanup.step(wish);
         events.addAll(step.events());
@@ -93,7 +93,7 @@ class EventsCleanupTest {
         put("/registry/events/default/soon", soon);
         put("/registry/events/default/later", later);
 
-        steps(new EventsCleanup(store), new EventsWish(false, 300L, null, null, null, null));
+        steps(new EventsCleanup(store), new EventsCleanupRequest(false, 300L, null, null, null, null));
 
         assertThat(count("/registry/events/default/later")).isEqualTo(1);
         assertThat(count("/registry/events/")).isEqualTo(1);
@@ -138,11 +138,11 @@ class EventsCleanupTest {
     @Test
     void rejectsMisspelledFieldWithoutDeleting() {
         put("/registry/events/default/e", 0);
-        AdminRequest request =
-                new AdminRequest("POST", EventsCleanup.PATH, Map.of(), Map.of(), "{\"dryrun\":true}", Caller.LOCAL, "");
+        AdminRequest request = new AdminRequest(
+                "POST", EventsCleanup.PATH, Map.of(), Map.of(), "{\"dryrun\":true}", AdminCaller.LOCAL, "");
 
         assertThatThrownBy(() -> new EventsCleanup(store).handle(request))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("Unknown field 'dryrun'");
         assertThat(count("/registry/events/")).isEqualTo(1);
     }

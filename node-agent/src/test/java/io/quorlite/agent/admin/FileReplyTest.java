@@ -3,12 +3,12 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.TestPki;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -61,7 +61,7 @@ final class FileReplyTest {
                 return AdminReply.file(file);
             })
             .add("POST", "/none", Access.OPERATE, request -> {
-                throw new Refusal(ExitCode.CONFLICT, "there is none");
+                throw new AgentException(ExitCode.CONFLICT, "there is none");
             }));
     private List<AdminClient> clients = List.of();
 
@@ -71,7 +71,8 @@ final class FileReplyTest {
         Files.write(directory.resolve("file"), content);
         PeerAddress port = new PeerAddress("127.0.0.1", FreePorts.drawOne());
         TlsIdentity identity = pki.identity(pki.node(1)).tls();
-        server.listen(port, identity, (certificate, address) -> new Caller(Caller.Kind.ADMIN, "admin", address));
+        server.listen(
+                port, identity, (certificate, address) -> new AdminCaller(AdminCaller.Kind.ADMIN, "admin", address));
         server.listen(directory.resolve("admin.sock"));
         TlsIdentity admin = pki.identity(pki.issue(
                         LeafIdentity.admin(TestPki.CLUSTER, "admin"), LeafCertificates.LIFETIME, Instant.now()))
@@ -123,7 +124,7 @@ final class FileReplyTest {
             do { // on a busy machine, the request may time out before it reaches the server
                 Duration given = patience = patience.multipliedBy(2);
                 assertThatThrownBy(() -> client.download("POST", "/late", (body, length) -> {}, given))
-                        .isInstanceOf(Refusal.class);
+                        .isInstanceOf(AgentException.class);
             } while (!asked.tryAcquire());
             gone.release();
 
@@ -135,7 +136,7 @@ final class FileReplyTest {
     void downloadReportsServerError() {
         for (AdminClient client : clients) {
             assertThatThrownBy(() -> client.download("POST", "/none", (body, length) -> {}, LONG))
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(AgentException.class)
                     .hasMessage("there is none");
         }
     }

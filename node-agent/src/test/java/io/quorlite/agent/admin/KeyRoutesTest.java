@@ -50,12 +50,12 @@ class KeyRoutesTest {
         for (int i = 0; i < query.length; i += 2) {
             parameters.put(query[i], List.of(query[i + 1]));
         }
-        AdminRequest request = new AdminRequest("GET", path, Map.of(), parameters, "", Caller.LOCAL, "");
+        AdminRequest request = new AdminRequest("GET", path, Map.of(), parameters, "", AdminCaller.LOCAL, "");
         try (HandlerThreads threads = new HandlerThreads()) {
             AdminReply reply = Objects.requireNonNull(routes.find("GET", path))
                     .route()
                     .answer()
-                    .to(request, threads)
+                    .dispatch(request, threads)
                     .get(60, TimeUnit.SECONDS);
             return Json.read(reply.body(), type);
         }

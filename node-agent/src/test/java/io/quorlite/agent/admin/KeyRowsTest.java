@@ -140,7 +140,8 @@ class KeyRowsTest {
         put("a", "1");
 
         try (KeyTables future = tables("", 100)) {
-            assertThatThrownBy(() -> ask(future, "SELECT value FROM kv")).hasMessageContaining("the current revision is 2");
+            assertThatThrownBy(() -> ask(future, "SELECT value FROM kv"))
+                    .hasMessageContaining("the current revision is 2");
         }
         AdminClient client = new AdminClient(new Endpoint.Local(folder.resolve("s")), null);
         assertThatThrownBy(() -> client.call("GET", KeyRows.CHANGES + "?from=100", null, Duration.ofSeconds(60)))

@@ -64,7 +64,7 @@ class LeaderRouteTest {
 
     @Test
     void forwardsToLeaderThatItWaitedFor() {
-        AdminRequest request = new AdminRequest("POST", "/v1/leader", Map.of(), Map.of(), "", Caller.LOCAL, "");
+        AdminRequest request = new AdminRequest("POST", "/v1/leader", Map.of(), Map.of(), "", AdminCaller.LOCAL, "");
         Routes.Handler handler = route.onLeader(local -> {
             throw new AssertionError("a follower handled the request");
         });

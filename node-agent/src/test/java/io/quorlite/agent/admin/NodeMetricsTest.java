@@ -3,7 +3,7 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.agent.admin.Caller.Access;
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.backup.BackupState;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
@@ -80,10 +80,10 @@ class NodeMetricsTest {
 
     private String metrics() throws Exception {
         Routes.Match match = Objects.requireNonNull(routes.find("GET", "/metrics"));
-        AdminRequest request = new AdminRequest("GET", "/metrics", Map.of(), Map.of(), "", Caller.LOCAL, "");
+        AdminRequest request = new AdminRequest("GET", "/metrics", Map.of(), Map.of(), "", AdminCaller.LOCAL, "");
         HandlerThreads threads = new HandlerThreads();
         try {
-            AdminReply reply = match.route().answer().to(request, threads).get(30, TimeUnit.SECONDS);
+            AdminReply reply = match.route().answer().dispatch(request, threads).get(30, TimeUnit.SECONDS);
             assertThat(reply.contentType()).startsWith("text/plain; version=0.0.4");
             return reply.body();
         } finally {

@@ -44,23 +44,23 @@ class OpenApiTest {
     private static final Map<String, Class<?>> REQUESTS = Map.ofEntries(
             entry("BackupFacts", BackupFacts.class),
             entry("BackupScheduleRequest", BackupScheduleRoute.Change.class),
-            entry("DefragRequest", DefragRoute.Wish.class),
-            entry("EventsCleanupRequest", EventsWish.class),
+            entry("DefragRequest", DefragRoute.DefragRequest.class),
+            entry("EventsCleanupRequest", EventsCleanupRequest.class),
             entry("JoinRequest", JoinRequest.class),
-            entry("LeaderRequest", MemberOperations.LeaderWish.class),
-            entry("RoleRequest", MemberOperations.RoleWish.class),
-            entry("RotationRequest", Certificates.RotationWish.class),
-            entry("TokenRequest", TokenWish.class),
-            entry("WeightRequest", MemberOperations.WeightWish.class));
+            entry("LeaderRequest", MemberOperations.MoveLeaderRequest.class),
+            entry("RoleRequest", MemberOperations.RoleRequest.class),
+            entry("RotationRequest", CertificateOperations.RotationRequest.class),
+            entry("TokenRequest", CreateTokenRequest.class),
+            entry("WeightRequest", MemberOperations.WeightRequest.class));
 
     /** The responses by schema name. Nested records are found through their parents; maps are not checked. */
     private static final Map<String, Class<?>> RESPONSES = Map.ofEntries(
             entry("Activity", Activity.class),
             entry("BackupSchedule", BackupScheduleRoute.Schedule.class),
-            entry("Certificates", Certificates.CertificatesStatus.class),
+            entry("Certificates", CertificateOperations.CertificatesStatus.class),
             entry("ClusterStatus", ClusterStatus.class),
             entry("DatabaseList", DatabaseRoutes.Names.class),
-            entry("DefragResult", DefragRoute.Given.class),
+            entry("DefragResult", DefragRoute.DefragResult.class),
             entry("Error", ErrorReply.class),
             entry("EventsCleanupResult", EventsStep.class),
             entry("JoinGrant", JoinGrant.class),

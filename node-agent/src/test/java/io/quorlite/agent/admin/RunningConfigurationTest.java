@@ -8,7 +8,7 @@ import io.quorlite.agent.admin.RunningConfiguration.Change;
 import io.quorlite.agent.admin.RunningConfiguration.State;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class RunningConfigurationTest {
     void keepsSettingsIfReloadedFileIsInvalid() throws Exception {
         write("log: {levle: debug}");
 
-        assertThatThrownBy(running::reload).isInstanceOf(Refusal.class).hasMessageContaining("did you mean");
+        assertThatThrownBy(running::reload).isInstanceOf(AgentException.class).hasMessageContaining("did you mean");
 
         assertThat(levels).isEmpty();
         assertThat(inForce(Key.LOG_LEVEL)).isEqualTo("info");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.admin.StoredEvents.Found;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.List;
@@ -18,57 +18,58 @@ class StoredEventsTest {
     private static final Bytes CORE = Bytes.utf8("/registry/events/default/a.17");
     private static final Bytes GROUP = Bytes.utf8("/registry/events.events.k8s.io/shop/b.18");
 
-    private static EventsWish wish(@Nullable String namespace, @Nullable String prefix, @Nullable String after) {
-        return new EventsWish(true, null, namespace, prefix, null, after);
+    private static EventsCleanupRequest request(
+            @Nullable String namespace, @Nullable String prefix, @Nullable String after) {
+        return new EventsCleanupRequest(true, null, namespace, prefix, null, after);
     }
 
-    private static boolean isTaken(EventsWish wish, Bytes key) {
+    private static boolean isCovered(EventsCleanupRequest wish, Bytes key) {
         return StoredEvents.ranges(wish).stream().anyMatch(range -> range.contains(key));
     }
 
     @Test
     void rangesCoverOnlyEventKeys() {
-        EventsWish all = wish(null, null, null);
+        EventsCleanupRequest all = request(null, null, null);
 
-        assertThat(isTaken(all, CORE)).isTrue();
-        assertThat(isTaken(all, GROUP)).isTrue();
+        assertThat(isCovered(all, CORE)).isTrue();
+        assertThat(isCovered(all, GROUP)).isTrue();
         for (String other : List.of(
                 "/registry/eventsources/default/a",
                 "/registry/events.example.com/default/a",
                 "/registry/argoproj.io/events/default/a",
                 "/registry/pods/events/a",
                 "/other/events/default/a")) {
-            assertThat(isTaken(all, Bytes.utf8(other))).as(other).isFalse();
+            assertThat(isCovered(all, Bytes.utf8(other))).as(other).isFalse();
         }
     }
 
     @Test
     void rangesHonourNamespaceAndPrefix() {
-        assertThat(isTaken(wish("default", null, null), CORE)).isTrue();
-        assertThat(isTaken(wish("default", null, null), GROUP)).isFalse();
-        assertThat(isTaken(wish("def", null, null), CORE)).isFalse();
-        assertThat(isTaken(wish(null, "other/", null), Bytes.utf8("/other/events/default/a")))
+        assertThat(isCovered(request("default", null, null), CORE)).isTrue();
+        assertThat(isCovered(request("default", null, null), GROUP)).isFalse();
+        assertThat(isCovered(request("def", null, null), CORE)).isFalse();
+        assertThat(isCovered(request(null, "other/", null), Bytes.utf8("/other/events/default/a")))
                 .isTrue();
-        assertThat(isTaken(wish(null, "other/", null), CORE)).isFalse();
+        assertThat(isCovered(request(null, "other/", null), CORE)).isFalse();
     }
 
     /** An empty namespace can result from an unset variable in a script. */
     @ParameterizedTest
     @ValueSource(strings = {"", "/", "a/b", "UPPER"})
     void rejectsInvalidNamespace(String namespace) {
-        assertThatThrownBy(() -> StoredEvents.ranges(wish(namespace, null, null)))
-                .isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> StoredEvents.ranges(request(namespace, null, null)))
+                .isInstanceOf(AgentException.class);
     }
 
     @Test
     void stepStartsAfterCursor() {
-        EventsWish behindTheGroups = wish(null, null, StoredEvents.encode(GROUP));
-        assertThat(isTaken(behindTheGroups, GROUP)).isFalse();
-        assertThat(isTaken(behindTheGroups, Bytes.utf8("/registry/events.events.k8s.io/shop/b.19")))
+        EventsCleanupRequest behindTheGroups = request(null, null, StoredEvents.encode(GROUP));
+        assertThat(isCovered(behindTheGroups, GROUP)).isFalse();
+        assertThat(isCovered(behindTheGroups, Bytes.utf8("/registry/events.events.k8s.io/shop/b.19")))
                 .isTrue();
-        assertThat(isTaken(behindTheGroups, CORE)).isTrue();
+        assertThat(isCovered(behindTheGroups, CORE)).isTrue();
 
-        List<KeyRange> last = StoredEvents.ranges(wish(null, null, StoredEvents.encode(CORE)));
+        List<KeyRange> last = StoredEvents.ranges(request(null, null, StoredEvents.encode(CORE)));
         assertThat(last).hasSize(1);
         assertThat(last.get(0).contains(CORE)).isFalse();
     }
@@ -82,9 +83,10 @@ class StoredEventsTest {
         List<Found> all = List.of(soon, justLongEnough, ended, endless);
         Map<Long, Long> secondsLeft = Map.of(1L, 299L, 2L, 300L, 3L, -1L);
 
-        EventsWish keep = new EventsWish(true, 300L, null, null, null, null);
-        assertThat(StoredEvents.doomed(all, keep, secondsLeft)).containsExactly(soon, ended);
-        assertThat(StoredEvents.doomed(all, wish(null, null, null), Map.of())).isEqualTo(all);
+        EventsCleanupRequest keep = new EventsCleanupRequest(true, 300L, null, null, null, null);
+        assertThat(StoredEvents.toDelete(all, keep, secondsLeft)).containsExactly(soon, ended);
+        assertThat(StoredEvents.toDelete(all, request(null, null, null), Map.of()))
+                .isEqualTo(all);
     }
 
     @Test
@@ -92,8 +94,8 @@ class StoredEventsTest {
         Found old = new Found(CORE, 5, 0, 100);
         Found late = new Found(GROUP, 6, 0, 100);
 
-        EventsWish upTo = new EventsWish(false, null, null, null, 5L, null);
-        assertThat(StoredEvents.doomed(List.of(old, late), upTo, Map.of())).containsExactly(old);
+        EventsCleanupRequest upTo = new EventsCleanupRequest(false, null, null, null, 5L, null);
+        assertThat(StoredEvents.toDelete(List.of(old, late), upTo, Map.of())).containsExactly(old);
         assertThat(old.namespace()).isEqualTo("default");
         assertThat(late.namespace()).isEqualTo("shop");
     }

@@ -3,13 +3,13 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.admin.Caller.Access;
-import io.quorlite.agent.http.HttpReply;
+import io.quorlite.agent.admin.AdminCaller.Access;
+import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.pki.Credentials;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.TestPki;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
@@ -70,8 +70,8 @@ final class UploadTest {
                 pki.identity(pki.node(1)).tls(),
                 (certificate, address) ->
                         certificate.getSubjectX500Principal().getName().contains("admin")
-                                ? new Caller(Caller.Kind.ADMIN, "admin", address)
-                                : new Caller(Caller.Kind.ANONYMOUS, "", address, "it is no admin's"));
+                                ? new AdminCaller(AdminCaller.Kind.ADMIN, "admin", address)
+                                : new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address, "it is no admin's"));
         server.listen(directory.resolve("admin.sock"));
     }
 
@@ -95,13 +95,13 @@ final class UploadTest {
     @Test
     void rejectsUploadBeforeBodyIsSent() throws Exception {
         assertThatThrownBy(() -> remote(pki.node(2)).upload("POST", "/v1/file", neverSent(10), LONG))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("it is no admin's");
         assertThatThrownBy(() -> local().upload("POST", "/v1/file", neverSent(Long.MAX_VALUE / 4), LONG))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("are free");
         assertThatThrownBy(() -> local().upload("POST", "/v1/file", neverSent(0), LONG))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("The upload is empty or has no Content-Length");
         awaitNothingLeft();
     }
@@ -116,7 +116,7 @@ final class UploadTest {
         assertThat(files()).hasSize(1);
 
         assertThatThrownBy(() -> local().upload("POST", "/v1/file", neverSent(10), LONG))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("Another upload to this node is in progress");
 
         client.close();
@@ -133,11 +133,11 @@ final class UploadTest {
                 new Endpoint.Remote(port), AdminServer.context(pki.identity(who).tls()));
     }
 
-    private static HttpReply.Sender sent(byte[] content) {
+    private static AdminResponse.Sender sent(byte[] content) {
         return sender(content.length, out -> out.write(content));
     }
 
-    private static HttpReply.Sender neverSent(long length) {
+    private static AdminResponse.Sender neverSent(long length) {
         return sender(length, out -> {
             throw new AssertionError("it was asked for");
         });
@@ -147,8 +147,8 @@ final class UploadTest {
         void to(OutputStream out) throws IOException;
     }
 
-    private static HttpReply.Sender sender(long length, Sending sending) {
-        return new HttpReply.Sender() {
+    private static AdminResponse.Sender sender(long length, Sending sending) {
+        return new AdminResponse.Sender() {
             @Override
             public long length() {
                 return length;

@@ -3,7 +3,7 @@ package io.quorlite.agent.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
@@ -21,19 +21,19 @@ class VoterGuardTest {
 
     /** A two-voter cluster whose guard allows an action only if the other voter has responded recently. */
     private static final class Pair implements ClusterMembers {
-        private final long answersFromLook;
+        private final long respondsFromPoll;
         private long answeredNanos = System.nanoTime();
-        private int looks;
+        private int polls;
         private Duration longest = Duration.ZERO;
 
-        Pair(long answersFromLook) {
-            this.answersFromLook = answersFromLook;
+        Pair(long respondsFromPoll) {
+            this.respondsFromPoll = respondsFromPoll;
         }
 
         @Override
         public Optional<String> refusal(QuorumGuard.Action action, long memberId, Duration heardWithin) {
             longest = heardWithin.compareTo(longest) > 0 ? heardWithin : longest;
-            if (++looks >= answersFromLook) {
+            if (++polls >= respondsFromPoll) {
                 answeredNanos = System.nanoTime();
             }
             boolean heard = System.nanoTime() - answeredNanos < heardWithin.toNanos();
@@ -78,7 +78,7 @@ class VoterGuardTest {
         for (QuorumGuard.Action action : QuorumGuard.Action.values()) {
             assertThatThrownBy(() -> guard.require(action, N1, false))
                     .as(action.name())
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(AgentException.class)
                     .hasMessageContaining("n2 is gone");
         }
     }
@@ -90,7 +90,7 @@ class VoterGuardTest {
 
         assertThatThrownBy(() ->
                         new VoterGuard(pair, Duration.ofMillis(1_200)).require(QuorumGuard.Action.SHUT_OUT, N1, false))
-                .isInstanceOf(Refusal.class);
+                .isInstanceOf(AgentException.class);
 
         assertThat(pair.longest).isEqualTo(Duration.ofSeconds(1));
     }
@@ -101,6 +101,6 @@ class VoterGuardTest {
 
         new VoterGuard(pair, Duration.ofMinutes(1)).require(QuorumGuard.Action.REMOVE, N1, false);
 
-        assertThat(pair.looks).isGreaterThanOrEqualTo(3);
+        assertThat(pair.polls).isGreaterThanOrEqualTo(3);
     }
 }

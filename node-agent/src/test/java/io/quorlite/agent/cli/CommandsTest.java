@@ -170,7 +170,7 @@ class CommandsTest {
 
     @Test
     void joinOfOwnClusterSuggestsStart() throws Exception {
-        JoinToken token = JoinToken.draw(
+        JoinToken token = JoinToken.generate(
                 new SecureRandom(),
                 0x9d00112233445566L,
                 List.of(new SpkiPin(Bytes.wrap(new byte[SpkiPin.LENGTH]))),

@@ -2,8 +2,8 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.admin.AdminCaller.Access;
 import io.quorlite.agent.admin.AdminServer;
-import io.quorlite.agent.admin.Caller.Access;
 import io.quorlite.agent.admin.DatabaseRoutes;
 import io.quorlite.agent.admin.Routes;
 import io.quorlite.agent.config.DataFolder;

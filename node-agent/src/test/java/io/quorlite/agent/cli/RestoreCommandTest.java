@@ -178,7 +178,7 @@ class RestoreCommandTest {
         assertThat(aside).hasParentRaw(node.root());
         assertThat(Objects.requireNonNull(aside).resolve("identity")).hasContent(identity);
         assertThat(Files.readString(disk.resolve("identity"))).isNotEqualTo(identity);
-        assertThat(OldData.besides(node).root()).hasParentRaw(node.root());
+        assertThat(OldData.stagingFolder(node).root()).hasParentRaw(node.root());
 
         assertThat(run("reset", "--yes", "--data-dir", node.root().toString()))
                 .as(err.toString())

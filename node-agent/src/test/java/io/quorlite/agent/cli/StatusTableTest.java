@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.agent.admin.ClusterStatus;
 import io.quorlite.agent.admin.DatabaseSummary;
 import io.quorlite.agent.admin.MemberStatus;
-import io.quorlite.agent.admin.SqlRoom;
+import io.quorlite.agent.admin.SqlQuotaUsage;
 import io.quorlite.agent.backup.BackupStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +94,7 @@ class StatusTableTest {
             List<ClusterStatus.Warning> warnings,
             @Nullable String degraded,
             @Nullable List<DatabaseSummary> databases,
-            @Nullable SqlRoom sqlRoom) {
+            @Nullable SqlQuotaUsage sqlRoom) {
         int voters = members.size();
         int healthy = (int) members.stream().filter(MemberStatus::isHealthy).count();
         return new ClusterStatus(
@@ -165,7 +165,7 @@ class StatusTableTest {
     @Test
     void showsSqlQuotaUsage() {
         List<DatabaseSummary> databases = List.of(new DatabaseSummary("app", 2_000_000, 0, "healthy", ""));
-        SqlRoom room = new SqlRoom(1_900_000, 5_000_000);
+        SqlQuotaUsage room = new SqlQuotaUsage(1_900_000, 5_000_000);
 
         assertThat(StatusTable.of(
                         cluster(0, List.of(voter(1, true)), List.of(), null, databases, room), false, NOW, Colours.OFF))

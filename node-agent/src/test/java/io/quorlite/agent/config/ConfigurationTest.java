@@ -3,8 +3,8 @@ package io.quorlite.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -80,9 +80,9 @@ class ConfigurationTest {
         write("config.yaml", "cluster: {failureDomian: rack-a}");
 
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessage(file + ": unknown key 'cluster.failureDomian'; did you mean 'cluster.failureDomain'?")
-                .satisfies(e -> assertThat(((Refusal) e).exitCode()).isEqualTo(ExitCode.USAGE));
+                .satisfies(e -> assertThat(((AgentException) e).exitCode()).isEqualTo(ExitCode.USAGE));
     }
 
     @Test
@@ -94,7 +94,8 @@ class ConfigurationTest {
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("must be 'node-agent/v1'");
 
         write("config.yaml", "- just", "- a list");
-        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("must be a YAML mapping of keys to values");
+        assertThatThrownBy(() -> load(Map.of(), Map.of()))
+                .hasMessageContaining("must be a YAML mapping of keys to values");
 
         write("config.yaml", "name: [open");
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("is not valid YAML");
@@ -151,14 +152,14 @@ class ConfigurationTest {
 
     @Test
     void formatsDurationsAndSizes() {
-        assertThat(Durations.words(Duration.ofHours(1))).isEqualTo("1 h");
-        assertThat(Durations.words(Duration.ofMinutes(14).plusSeconds(3))).isEqualTo("14 min");
-        assertThat(Durations.words(Duration.ofDays(365))).isEqualTo("365 d");
-        assertThat(Durations.words(Duration.ofSeconds(4))).isEqualTo("4 s");
-        assertThat(Durations.words(Duration.ofMillis(20))).isEqualTo("20 ms");
-        assertThat(Sizes.words(1_234_567_890)).isEqualTo("1.2 GB");
-        assertThat(Sizes.words(412_000_000)).isEqualTo("412 MB");
-        assertThat(Sizes.words(28_672)).isEqualTo("29 kB");
+        assertThat(DurationText.format(Duration.ofHours(1))).isEqualTo("1 h");
+        assertThat(DurationText.format(Duration.ofMinutes(14).plusSeconds(3))).isEqualTo("14 min");
+        assertThat(DurationText.format(Duration.ofDays(365))).isEqualTo("365 d");
+        assertThat(DurationText.format(Duration.ofSeconds(4))).isEqualTo("4 s");
+        assertThat(DurationText.format(Duration.ofMillis(20))).isEqualTo("20 ms");
+        assertThat(Sizes.format(1_234_567_890)).isEqualTo("1.2 GB");
+        assertThat(Sizes.format(412_000_000)).isEqualTo("412 MB");
+        assertThat(Sizes.format(28_672)).isEqualTo("29 kB");
     }
 
     @ParameterizedTest
@@ -189,22 +190,21 @@ class ConfigurationTest {
         "7, 7"
     })
     void readsDurations(String text, long millis) {
-        assertThat(Durations.parse("--timeout", text, "ms")).isEqualTo(Duration.ofMillis(millis));
+        assertThat(DurationText.parse("--timeout", text, "ms")).isEqualTo(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"5M", "1m5", "5s1m", "30s30s", "-5s", "soon", "", "1,5h", "5 moons"})
     void rejectsInvalidOrAmbiguousDurations(String text) {
-        assertThatThrownBy(() -> Durations.parse("--timeout", text, "s"))
+        assertThatThrownBy(() -> DurationText.parse("--timeout", text, "s"))
                 .hasMessageStartingWith("--timeout: '" + text + "' is not a duration");
     }
 
     @Test
     void rejectsAmbiguousSizeUnit() {
         assertThatThrownBy(() -> Sizes.parse("--quota", "8GB"))
-                .hasMessage(
-                        "--quota: '8GB' is ambiguous (powers of 1000 or of 1024); use 8GiB for powers of 1024,"
-                                + " or a number of bytes");
+                .hasMessage("--quota: '8GB' is ambiguous (powers of 1000 or of 1024); use 8GiB for powers of 1024,"
+                        + " or a number of bytes");
     }
 
     /** Covers the encodings that common editors save files in. */
@@ -244,7 +244,7 @@ class ConfigurationTest {
                 .isEqualTo(Path.of("/var/lib/node-agent/run/admin.sock"));
         assertThat(deep.adminSocket().toString().length()).isLessThanOrEqualTo(107);
         assertThat(deep.adminSocket()).isNotEqualTo(other.adminSocket());
-        assertThat(deep.adminSocket().getParent()).isEqualTo(deep.shortRunIfNeeded());
+        assertThat(deep.adminSocket().getParent()).isEqualTo(deep.fallbackSocketDirectoryIfNeeded());
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Accounts;
@@ -65,14 +65,14 @@ class CopierTest {
         from.delete("/registry/pods/5");
 
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
-            Contents contents = copier.look(SILENT);
+            Contents contents = copier.scan(SILENT);
             assertThat(contents.keys()).isEqualTo(699 + 6 + 2 + 2);
             assertThat(contents.leased()).isEqualTo(2);
             assertThat(contents.tooLarge().isEmpty()).isTrue();
             assertThat(copier.copy(SILENT)).isEqualTo(contents.keys());
-            Comparison comparison = copier.compare(SILENT);
+            KeyComparison comparison = copier.compare(SILENT);
             assertThat(comparison.isEqual()).isTrue();
             assertThat(comparison.keys()).isEqualTo(contents.keys());
             copier.finish();
@@ -92,10 +92,10 @@ class CopierTest {
     void resumesInterruptedCopyIncludingSourceChanges() {
         from.putAll("key", 400, "first");
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             Copier broken = new Copier(new BreakingSource(source, 300), target);
             assertThatThrownBy(() -> broken.copy(SILENT)).hasMessage("the source is gone");
-            assertThat(target.isBegun()).isTrue();
+            assertThat(target.hasUnfinishedCopy()).isTrue();
         }
         int before = to.stored().size();
         assertThat(before).isBetween(100, 301);
@@ -103,7 +103,7 @@ class CopierTest {
         from.delete("key11");
 
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             assertThat(copier.copy(SILENT))
                     .as("what was missing, what changed, what was deleted")
@@ -119,10 +119,10 @@ class CopierTest {
         from.put("a", "theirs");
         to.put("b", "ours");
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             assertThatThrownBy(() -> copier.copy(SILENT))
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(AgentException.class)
                     .hasMessageContaining("already has keys (1 in total, such as b");
             assertThat(to.stored()).hasSize(1);
 
@@ -141,7 +141,7 @@ class CopierTest {
             from.put(key, "first");
         }
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             Copier copier = new Copier(source, target);
             copier.copy(SILENT);
             from.put("changed", "second");
@@ -152,7 +152,7 @@ class CopierTest {
                     Bytes.EMPTY,
                     from.store().grantLease(78, 1000).join().id());
 
-            Comparison comparison = copier.compare(SILENT);
+            KeyComparison comparison = copier.compare(SILENT);
             assertThat(comparison.changed()).hasToString("changed, created, deleted, event");
             assertThat(comparison.expired()).isZero();
             assertThat(comparison.wrong().isEmpty()).isTrue();
@@ -170,7 +170,7 @@ class CopierTest {
         to.put("/b/1", "theirs");
         Bytes prefix = Bytes.utf8("/a/");
         try (Source source = new EtcdSource(from.connect(), prefix);
-                Target target = Target.without(to.connect(), prefix)) {
+                CopyTarget target = CopyTarget.withEmptyPrefix(to.connect(), prefix)) {
             Copier copier = new Copier(source, target);
             copier.copy(SILENT);
             assertThat(copier.compare(SILENT).isEqual()).isTrue();
@@ -187,8 +187,8 @@ class CopierTest {
     void oneOfTwoConcurrentCopiesFails() {
         from.put("a", "1");
         try (Source source = from.source();
-                Target one = to.target();
-                Target other = to.target()) {
+                CopyTarget one = to.target();
+                CopyTarget other = to.target()) {
             new Copier(source, one).copy(SILENT);
             other.begin();
             one.put(new Entry(ByteString.copyFromUtf8("b"), ByteString.EMPTY, 0, 1));
@@ -205,8 +205,8 @@ class CopierTest {
         Entry large = new Entry(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_572_800]), 0, 1);
         Entry fits = new Entry(ByteString.copyFromUtf8("fits"), ByteString.copyFrom(new byte[1_572_700]), 0, 1);
         Source source = new MemorySource(List.of(fits, large, over));
-        try (Target target = to.target()) {
-            Contents contents = new Copier(source, target).look(SILENT);
+        try (CopyTarget target = to.target()) {
+            Contents contents = new Copier(source, target).scan(SILENT);
 
             assertThat(contents.keys()).isEqualTo(3);
             assertThat(contents.tooLarge()).hasToString("large (1572805 bytes)");
@@ -221,7 +221,7 @@ class CopierTest {
     @Test
     void flushesPendingBatchBeforeSourceIsExhausted() {
         Entry first = new Entry(ByteString.copyFromUtf8("first"), ByteString.EMPTY, 0, 1);
-        try (Target target = to.target()) {
+        try (CopyTarget target = to.target()) {
             Source source = new LongSource(first, () -> to.stored().containsKey(Bytes.utf8("first")));
 
             assertThat(new Copier(source, target).copy(SILENT)).isEqualTo(1);
@@ -231,7 +231,7 @@ class CopierTest {
     /** Copies again if {@code finished} allows it, and returns the new receipt. */
     private CopyReceipt copyAll(@Nullable CopyReceipt finished) {
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             if (finished != null) {
                 assertThat(target.follow(finished)).isTrue();
             }
@@ -259,7 +259,7 @@ class CopierTest {
 
         assertThat(values(to)).isEqualTo(values(from));
         to.delete("key3");
-        try (Target target = to.target()) {
+        try (CopyTarget target = to.target()) {
             assertThat(target.follow(second)).isFalse();
         }
     }
@@ -268,7 +268,7 @@ class CopierTest {
     void unfinishedCopyResumesAfterTargetCompaction() {
         from.putAll("key", 400, "first");
         try (Source source = from.source();
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             new Copier(source, target).copy(SILENT);
         }
         from.put("key1", "second");
@@ -291,7 +291,7 @@ class CopierTest {
         assertThatThrownBy(() -> from.connect(new EtcdLogin("root", "wrong")))
                 .hasMessageContaining("valid user and password");
         try (Source source = new EtcdSource(from.connect(new EtcdLogin("root", "secret")), Bytes.EMPTY);
-                Target target = to.target()) {
+                CopyTarget target = to.target()) {
             assertThat(new Copier(source, target).copy(SILENT)).isOne();
         }
     }
@@ -316,9 +316,9 @@ class CopierTest {
         }
 
         @Override
-        public Entries entries() {
+        public EntryCursor entries() {
             List<Entry> left = new ArrayList<>(all);
-            return new Entries() {
+            return new EntryCursor() {
                 @Override
                 public long revision() {
                     return 1;
@@ -340,7 +340,7 @@ class CopierTest {
         }
 
         @Override
-        public boolean hasEnded(long lease) {
+        public boolean mayHaveExpired(long lease) {
             return true;
         }
 
@@ -356,8 +356,8 @@ class CopierTest {
         }
 
         @Override
-        public Entries entries() {
-            return new Entries() {
+        public EntryCursor entries() {
+            return new EntryCursor() {
                 private int listed;
 
                 @Override
@@ -388,7 +388,7 @@ class CopierTest {
         }
 
         @Override
-        public boolean hasEnded(long lease) {
+        public boolean mayHaveExpired(long lease) {
             return true;
         }
 
@@ -404,9 +404,9 @@ class CopierTest {
         }
 
         @Override
-        public Entries entries() {
-            Entries all = source.entries();
-            return new Entries() {
+        public EntryCursor entries() {
+            EntryCursor all = source.entries();
+            return new EntryCursor() {
                 private int left = keys;
 
                 @Override
@@ -435,8 +435,8 @@ class CopierTest {
         }
 
         @Override
-        public boolean hasEnded(long lease) {
-            return source.hasEnded(lease);
+        public boolean mayHaveExpired(long lease) {
+            return source.mayHaveExpired(lease);
         }
 
         @Override

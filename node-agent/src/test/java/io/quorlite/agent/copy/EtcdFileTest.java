@@ -3,7 +3,7 @@ package io.quorlite.agent.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
 import java.nio.file.Files;
@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests reading etcd snapshot files written by Quorlite. {@code MovingTest} covers a snapshot written by etcd. */
+/** Tests reading etcd snapshot files written by Quorlite. {@code MigrationTest} covers a snapshot written by etcd. */
 @Timeout(60)
 class EtcdFileTest {
-    private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
+    private static final ClientCredentials NONE = new ClientCredentials("--", null, null, null);
 
     @TempDir
     Path folder;
@@ -59,7 +59,8 @@ class EtcdFileTest {
 
         assertThatThrownBy(() -> read(""))
                 .isInstanceOfSatisfying(
-                        Refusal.class, refusal -> assertThat(refusal.code()).isEqualTo("DAMAGED_SNAPSHOT"))
+                        AgentException.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo("DAMAGED_SNAPSHOT"))
                 .hasMessageContaining("SHA-256");
     }
 
@@ -67,7 +68,7 @@ class EtcdFileTest {
     private List<String> read(String prefix) throws Exception {
         List<String> found = new ArrayList<>();
         try (Source source = Sources.open(snapshot.toString(), Bytes.utf8(prefix), NONE);
-                Entries entries = source.entries()) {
+                EntryCursor entries = source.entries()) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8() + " "
                         + (entry.isLeased() ? source.ttlSeconds(entry.lease()) : 0));

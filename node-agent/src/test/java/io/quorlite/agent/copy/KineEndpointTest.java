@@ -8,7 +8,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.etcd.proto.kv.KeyValue;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests against a mock server that behaves like kine and k8s-dqlite, which implement only part of the etcd API. */
 @Timeout(60)
 class KineEndpointTest {
-    private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
+    private static final ClientCredentials NONE = new ClientCredentials("--", null, null, null);
     private static final int KEYS = 1_234;
     private static final long EVENT_SECONDS = 3_660;
 
@@ -65,13 +65,13 @@ class KineEndpointTest {
     @Full
     void copiesKineKeysAndConvertsTtlsToLeases() throws Exception {
         try (LiveStore store = new LiveStore(folder);
-                Target target = store.target();
+                CopyTarget target = store.target();
                 Source source = Sources.open(address(), Bytes.EMPTY, NONE)) {
             Copier copier = new Copier(source, target);
             assertThat(copier.copy(keys -> {})).isEqualTo(KEYS);
             leases.remove("/registry/pods/100"); // simulates the key's expiry
 
-            Comparison comparison = copier.compare(keys -> {});
+            KeyComparison comparison = copier.compare(keys -> {});
 
             assertThat(comparison.isEqual()).isTrue();
             assertThat(comparison.keys()).isEqualTo(KEYS - 1);
@@ -88,8 +88,8 @@ class KineEndpointTest {
 
     @Test
     void rejectsKineAsTarget() {
-        assertThatThrownBy(() -> Target.empty(EtcdConnection.open(address(), NONE), Bytes.EMPTY))
-                .isInstanceOf(Refusal.class)
+        assertThatThrownBy(() -> CopyTarget.empty(EtcdConnection.open(address(), NONE), Bytes.EMPTY))
+                .isInstanceOf(AgentException.class)
                 .hasMessageContaining("the target must be etcd");
     }
 

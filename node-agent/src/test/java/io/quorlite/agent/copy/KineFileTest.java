@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading SQLite files with the rows that kine writes for k3s. */
 class KineFileTest {
-    private static final ClientFiles NONE = new ClientFiles("--", null, null, null);
+    private static final ClientCredentials NONE = new ClientCredentials("--", null, null, null);
 
     @TempDir
     Path folder;
@@ -71,7 +71,7 @@ class KineFileTest {
             statement.execute("PRAGMA journal_mode = DELETE");
             statement.execute("PRAGMA busy_timeout = 1");
             try (Source source = new KineFile(file, Bytes.utf8(""));
-                    Entries entries = source.entries()) {
+                    EntryCursor entries = source.entries()) {
                 assertThat(entries.next()).isNotNull();
                 assertThatThrownBy(() -> insert(kine, "/registry/z", 0, 0, "meanwhile"))
                         .hasMessageContaining("locked");
@@ -118,7 +118,7 @@ class KineFileTest {
     private static List<String> read(Path file, String prefix) throws Exception {
         List<String> found = new ArrayList<>();
         try (Source source = Sources.open(file.toString(), Bytes.utf8(prefix), NONE);
-                Entries entries = new WantedEntries(source.entries())) {
+                EntryCursor entries = new FilteredEntries(source.entries())) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 found.add(entry.key().toStringUtf8() + "=" + entry.value().toStringUtf8()
                         + (entry.isLeased() ? " (leased)" : ""));

@@ -38,15 +38,16 @@ public final class LiveStore implements AutoCloseable {
     }
 
     EtcdConnection connect(@Nullable EtcdLogin login) {
-        return EtcdConnection.open("http://127.0.0.1:" + server.port(), new ClientFiles("--", null, null, null, login));
+        return EtcdConnection.open(
+                "http://127.0.0.1:" + server.port(), new ClientCredentials("--", null, null, null, login));
     }
 
     Source source() {
         return new EtcdSource(connect(), Bytes.EMPTY);
     }
 
-    Target target() {
-        return Target.empty(connect(), Bytes.EMPTY);
+    CopyTarget target() {
+        return CopyTarget.empty(connect(), Bytes.EMPTY);
     }
 
     void put(String key, String value) {

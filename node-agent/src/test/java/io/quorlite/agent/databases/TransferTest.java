@@ -49,7 +49,7 @@ class TransferTest {
         PRAGMA user_version = 12;
         """;
 
-    private static final Progress UNHEARD = new Progress() {
+    private static final Progress NO_PROGRESS = new Progress() {
         @Override
         public void copied(String table, long rows) {}
 
@@ -85,9 +85,9 @@ class TransferTest {
         }
     }
 
-    private void move() {
+    private void importFile() {
         try (SqliteFile source = SqliteFile.open(file, bytes -> true);
-                Transfer transfer = new Transfer(source, target, UNHEARD)) {
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
             transfer.requireEmpty();
             transfer.copy();
             transfer.compare();
@@ -106,7 +106,7 @@ class TransferTest {
     @Full
     void importsAllSchemaObjectsAndRows() throws Exception {
         write(SHOP);
-        move();
+        importFile();
         assertThat(value("SELECT count(*) FROM customer WHERE name LIKE '%!'")).isEqualTo("4999");
         assertThat(value("SELECT name FROM search WHERE search MATCH '4999'")).isEqualTo("Ana 4999 é😀!");
         assertThat(value("SELECT rowid FROM notes WHERE notes MATCH 'world'")).isEqualTo("9");
@@ -117,7 +117,7 @@ class TransferTest {
         assertThat(value("INSERT INTO customer(name) VALUES ('new') RETURNING id"))
                 .isEqualTo("5001");
         assertThat(value("SELECT name FROM customer WHERE id = 5001")).isEqualTo("new!");
-        assertThatThrownBy(this::move).hasMessageContaining("is not empty: it already contains");
+        assertThatThrownBy(this::importFile).hasMessageContaining("is not empty: it already contains");
         try (var left = Files.list(folder)) {
             assertThat(left).hasSize(2);
         }
@@ -132,7 +132,7 @@ class TransferTest {
                 CREATE TABLE t(a);
                 INSERT INTO t VALUES ('saved');
                 """);
-        move();
+        importFile();
         assertThat(value("SELECT a FROM t")).isEqualTo("saved");
         assertThat(value("SELECT group_concat(name) FROM sqlite_schema")).isEqualTo("t");
     }
@@ -144,7 +144,7 @@ class TransferTest {
                 INSERT INTO notes VALUES ('hello world');
                 UPDATE notes_content SET c0 = 'other words';
                 """);
-        move();
+        importFile();
         assertThat(value("SELECT body FROM notes WHERE notes MATCH 'other'")).isEqualTo("other words");
     }
 
@@ -158,7 +158,7 @@ class TransferTest {
             })
     void reportsContentThatCannotBeImported(String script, String message) throws Exception {
         write(script.replace("\\n", "\n"));
-        assertThatThrownBy(this::move).hasMessageContaining(message);
+        assertThatThrownBy(this::importFile).hasMessageContaining(message);
     }
 
     /** Most applications use no WAL, so they leave no side file between transactions. */
@@ -172,7 +172,7 @@ class TransferTest {
         try (Connection program = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=100");
                 Statement statement = program.createStatement();
                 SqliteFile source = SqliteFile.open(file, bytes -> true);
-                Transfer transfer = new Transfer(source, target, UNHEARD)) {
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
             statement.execute("UPDATE a SET x = 2");
             transfer.copy();
             statement.execute("UPDATE a SET x = 3");
@@ -201,7 +201,7 @@ class TransferTest {
     void detectsChangedTargetRowAndUnreadableSource() throws Exception {
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (1), (2)");
         try (SqliteFile source = SqliteFile.open(file, bytes -> true);
-                Transfer transfer = new Transfer(source, target, UNHEARD)) {
+                Transfer transfer = new Transfer(source, target, NO_PROGRESS)) {
             transfer.copy();
             value("UPDATE a SET x = 2.0 WHERE x = 2 RETURNING x");
             assertThatThrownBy(transfer::compare).hasMessageContaining("at row 2.");

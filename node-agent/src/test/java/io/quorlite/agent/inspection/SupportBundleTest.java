@@ -52,7 +52,8 @@ class SupportBundleTest {
         assertThat(folder.resolve("b/empty.txt")).isEmptyFile();
         assertThat(folder.resolve("b/README.txt"))
                 .content()
-                .contains("2026-12-22T21:00:00Z", "long.txt\n", "status.json could not be collected: it does not run\n");
+                .contains(
+                        "2026-12-22T21:00:00Z", "long.txt\n", "status.json could not be collected: it does not run\n");
     }
 
     @ParameterizedTest
@@ -80,8 +81,8 @@ class SupportBundleTest {
     void logTailStartsAtLineBoundary() throws Exception {
         Path log = Files.writeString(folder.resolve("node.log"), "first\nsecond\nthird\n");
 
-        assertThat(DirectoryFacts.end(log, 100)).isEqualTo("first\nsecond\nthird\n");
-        assertThat(DirectoryFacts.end(log, 9)).isEqualTo("third\n");
+        assertThat(DirectoryFacts.tail(log, 100)).isEqualTo("first\nsecond\nthird\n");
+        assertThat(DirectoryFacts.tail(log, 9)).isEqualTo("third\n");
     }
 
     @Test

@@ -3,15 +3,15 @@ package io.quorlite.agent.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.join.TestCluster.Newcomer;
-import io.quorlite.agent.pki.AuthorityRecords;
+import io.quorlite.agent.join.JoinFixture.JoiningNode;
+import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.Pem;
 import io.quorlite.agent.pki.Revocations;
 import io.quorlite.agent.pki.TestPki;
-import io.quorlite.agent.refusal.Diagnosis;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.TokenSecret;
 import io.quorlite.mvcc.Bytes;
@@ -41,16 +41,16 @@ class AdmissionsTest {
     @TempDir
     Path folder;
 
-    private TestCluster cluster;
+    private JoinFixture cluster;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder);
+        cluster = new JoinFixture(folder);
     }
 
     @Test
     void grantsJoiningNodeItsOwnCertificateAndAttributes() throws Exception {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
 
         JoinGrant grant = n2.join(cluster.token());
 
@@ -68,10 +68,10 @@ class AdmissionsTest {
 
     @Test
     void tokenSetsRequestedRoleOfJoiningNode() {
-        JoinToken token = cluster.token(
-                new Tokens.Wish(Duration.ofMinutes(5), 1, Role.STANDBY, null, "for the second rack", "n1"));
+        JoinToken token = cluster.token(new JoinTokens.CreateRequest(
+                Duration.ofMinutes(5), 1, Role.STANDBY, null, "for the second rack", "n1"));
 
-        JoinGrant grant = cluster.newcomer("n2", "10.0.0.12:2380").join(token);
+        JoinGrant grant = cluster.joiningNode("n2", "10.0.0.12:2380").join(token);
 
         assertThat(token.role()).isEqualTo(Role.STANDBY);
         assertThat(attributes(grant.invitation().memberId()).wish()).isEqualTo(Role.STANDBY);
@@ -82,8 +82,8 @@ class AdmissionsTest {
         Bytes expected = Bytes.utf8("000000000000002a 10.0.0.12:2380 learner\n000000000000002b 10.0.0.13:2380 voter");
         cluster.records.commit(SystemTxn.put("members/expected", expected)).join();
 
-        JoinGrant learner = cluster.newcomer("n2", "10.0.0.12:2380").join(cluster.token());
-        JoinGrant voter = cluster.newcomer("n3", "10.0.0.13:2380").join(cluster.token());
+        JoinGrant learner = cluster.joiningNode("n2", "10.0.0.12:2380").join(cluster.token());
+        JoinGrant voter = cluster.joiningNode("n3", "10.0.0.13:2380").join(cluster.token());
 
         assertThat(learner.invitation().memberId()).isEqualTo(42);
         assertThat(attributes(42).wish()).as("no vote before it is promoted").isEqualTo(Role.SPARE);
@@ -98,13 +98,13 @@ class AdmissionsTest {
         assertThat(cluster.records.list(""))
                 .noneSatisfy(
                         found -> assertThat(text(found)).contains(token.secret().text()));
-        assertThat(cluster.admissions.tokens().get(token.id()).isGood(cluster.now.instant()))
+        assertThat(cluster.admissions.tokens().get(token.id()).isUsable(cluster.now.instant()))
                 .isTrue();
     }
 
     @Test
     void rejectedJoinDoesNotConsumeToken() {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         JoinToken token = cluster.token();
 
         refusedWith(n2, token, n -> n.version = "1.6.0", ExitCode.VERSION_SKEW, "Version 1.6.0 cannot join");
@@ -112,33 +112,33 @@ class AdmissionsTest {
         refusedWith(n2, token, n -> n.clockAheadMillis = -5_000, ExitCode.PREFLIGHT, "5 s behind the cluster's");
         refusedWith(n2, token, n -> n.diskFreeBytes = 50 << 20, ExitCode.NO_SPACE, "needs 164 MiB");
         refused(
-                () -> cluster.newcomer("n1", "10.0.0.12:2380").join(token),
+                () -> cluster.joiningNode("n1", "10.0.0.12:2380").join(token),
                 ExitCode.CONFLICT,
                 "The name n1 is taken by a member (10.0.0.11:2380)");
         refused(
-                () -> cluster.newcomer("n2", "10.0.0.11:2380").join(token),
+                () -> cluster.joiningNode("n2", "10.0.0.11:2380").join(token),
                 ExitCode.CONFLICT,
                 "The address 10.0.0.11:2380 is taken");
 
         assertThat(cluster.admissions.tokens().get(token.id()).uses()).isEmpty();
-        assertThat(cluster.records.list(Joining.RECORDS)).isEmpty();
-        assertThat(new AuthorityRecords(cluster.records).issued()).hasSize(3);
-        assertThat(cluster.newcomer("n2", "10.0.0.12:2380").join(token)).isNotNull();
+        assertThat(cluster.records.list(PendingJoin.RECORDS)).isEmpty();
+        assertThat(new CaRecords(cluster.records).issued()).hasSize(3);
+        assertThat(cluster.joiningNode("n2", "10.0.0.12:2380").join(token)).isNotNull();
     }
 
     @Test
     void admitsAdjacentMinorVersion() {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         n2.version = "1.5.3-rc1";
 
         assertThat(n2.join(cluster.token())).isNotNull();
-        assertThat(Versions.goTogether("development", "development")).isTrue();
-        assertThat(Versions.goTogether("2.4.0", "1.4.0")).isFalse();
+        assertThat(Versions.areCompatible("development", "development")).isTrue();
+        assertThat(Versions.areCompatible("2.4.0", "1.4.0")).isFalse();
     }
 
     @Test
     void clusterVersionLimitsVersionsThatCanJoin() throws Exception {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         n2.version = "1.3.0";
         refused(
                 () -> n2.join(cluster.token()),
@@ -153,14 +153,17 @@ class AdmissionsTest {
                 .isEmpty();
 
         n2.version = "1.5.0";
-        refused(() -> n2.join(cluster.token()), ExitCode.VERSION_SKEW, "cluster of version 1.3: the cluster's upgrade has not been finalized");
+        refused(
+                () -> n2.join(cluster.token()),
+                ExitCode.VERSION_SKEW,
+                "cluster of version 1.3: the cluster's upgrade has not been finalized");
     }
 
     @Test
     void revokingMemberRevokesItsTokens() throws Exception {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
-        JoinToken others = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, null, "", "n4", 4));
-        JoinToken stolen = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, null, "", "n3", 3));
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
+        JoinToken others = cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 1, null, null, "", "n4", 4));
+        JoinToken stolen = cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 1, null, null, "", "n3", 3));
 
         new Revocations(cluster.records, cluster.now).revokeMember(3, "it was removed");
 
@@ -171,9 +174,9 @@ class AdmissionsTest {
 
     @Test
     void rejectsExpiredRevokedUsedOrUnknownToken() {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         JoinToken used = cluster.token();
-        cluster.newcomer("n9", "10.0.0.19:2380").join(used);
+        cluster.joiningNode("n9", "10.0.0.19:2380").join(used);
         JoinToken revoked = cluster.token();
         cluster.admissions.tokens().revoke(revoked.id());
         JoinToken expired = cluster.token();
@@ -188,8 +191,11 @@ class AdmissionsTest {
 
         refused(() -> n2.join(used), ExitCode.TOKEN, "was already used by n9 (10.0.0.12) at ");
         refused(() -> n2.join(revoked), ExitCode.TOKEN, "Token " + revoked.id() + " was revoked at ");
-        refused(() -> n2.join(forged), ExitCode.TOKEN, "token " + expired.id() + " is unknown to this cluster, or its secret is wrong");
-        cluster.now.pass(Duration.ofMinutes(74));
+        refused(
+                () -> n2.join(forged),
+                ExitCode.TOKEN,
+                "token " + expired.id() + " is unknown to this cluster, or its secret is wrong");
+        cluster.now.advance(Duration.ofMinutes(74));
         refused(
                 () -> n2.join(expired),
                 ExitCode.TOKEN,
@@ -198,13 +204,13 @@ class AdmissionsTest {
 
     @Test
     void namedTokenAdmitsOnlyThatName() {
-        JoinToken token = cluster.token(new Tokens.Wish(Tokens.TTL, 1, null, "n7", "", ""));
+        JoinToken token = cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 1, null, "n7", "", ""));
 
         refused(
-                () -> cluster.newcomer("n2", "10.0.0.12:2380").join(token),
+                () -> cluster.joiningNode("n2", "10.0.0.12:2380").join(token),
                 ExitCode.TOKEN,
                 "is restricted to the node name n7, but this node is named n2");
-        assertThat(cluster.newcomer("n7", "10.0.0.17:2380").join(token)).isNotNull();
+        assertThat(cluster.joiningNode("n7", "10.0.0.17:2380").join(token)).isNotNull();
     }
 
     @Test
@@ -218,8 +224,8 @@ class AdmissionsTest {
                 null,
                 token.expires(),
                 token.endpoints());
-        GuessLimit limit = new GuessLimit();
-        for (int i = 0; i < GuessLimit.WRONG_A_SECOND_MAX; i++) {
+        JoinRateLimiter limit = new JoinRateLimiter();
+        for (int i = 0; i < JoinRateLimiter.FAILURES_PER_SECOND_MAX; i++) {
             assertThat(limit.isExceeded("a", 0)).isFalse();
             limit.wrong("a", 0);
         }
@@ -227,13 +233,13 @@ class AdmissionsTest {
         assertThat(limit.isExceeded("a", 999_999_999)).isTrue();
         assertThat(limit.isExceeded("a", 1_000_000_000)).isFalse();
         assertThat(limit.isExceeded("b", 0)).isFalse();
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         refused(() -> n2.join(wrong), ExitCode.TOKEN, "its secret is wrong");
     }
 
     @Test
     void retriedJoinGetsSameMemberId() throws Exception {
-        Newcomer n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         JoinToken token = cluster.token();
 
         JoinGrant first = n2.join(token);
@@ -250,10 +256,10 @@ class AdmissionsTest {
         try {
             for (int round = 0; round < 10; round++) {
                 String name = "twin" + round;
-                JoinToken token = cluster.token(new Tokens.Wish(Tokens.TTL, 2, null, null, "", ""));
+                JoinToken token = cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 2, null, null, "", ""));
                 List<Callable<JoinGrant>> joins = List.of(
-                        () -> cluster.newcomer(name, "10.0.1.1:1").join(token),
-                        () -> cluster.newcomer(name, "10.0.1.2:2").join(token));
+                        () -> cluster.joiningNode(name, "10.0.1.1:1").join(token),
+                        () -> cluster.joiningNode(name, "10.0.1.2:2").join(token));
                 int granted = 0;
                 for (Future<JoinGrant> join : both.invokeAll(joins)) {
                     try {
@@ -262,12 +268,13 @@ class AdmissionsTest {
                                 .join();
                         granted++;
                     } catch (ExecutionException e) {
-                        assertThat(Diagnosis.refusal(e).exitCode()).isEqualTo(ExitCode.CONFLICT);
+                        assertThat(ErrorTranslator.toAgentException(e).exitCode())
+                                .isEqualTo(ExitCode.CONFLICT);
                     }
                 }
                 assertThat(granted).isEqualTo(1);
                 cluster.records
-                        .list(Joining.RECORDS)
+                        .list(PendingJoin.RECORDS)
                         .forEach(found -> cluster.records
                                 .commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(found.name(), null))))
                                 .join());
@@ -280,14 +287,14 @@ class AdmissionsTest {
     @Test
     void admitsNodeOnlyWhileQuorumIsReachable() {
         cluster.members.voter(0x12, "n2", "10.0.0.12:2380").voter(0x13, "n3", "10.0.0.13:2380");
-        cluster.members.silent(0x12);
-        assertThat(cluster.newcomer("n4", "10.0.0.14:2380").join(cluster.token()))
+        cluster.members.markUnreachable(0x12);
+        assertThat(cluster.joiningNode("n4", "10.0.0.14:2380").join(cluster.token()))
                 .isNotNull();
 
-        cluster.members.silent(0x13);
+        cluster.members.markUnreachable(0x13);
 
         refused(
-                () -> cluster.newcomer("n5", "10.0.0.15:2380").join(cluster.token()),
+                () -> cluster.joiningNode("n5", "10.0.0.15:2380").join(cluster.token()),
                 ExitCode.NO_LEADER,
                 "No quorum: 1 of 3 voters reachable (n1). Not reachable: n2, n3.");
     }
@@ -297,14 +304,14 @@ class AdmissionsTest {
         JoinToken token = cluster.token();
         cluster.leaderId = 0x12;
 
-        refused(() -> cluster.newcomer("n2", "10.0.0.12:2380").join(token), ExitCode.NO_LEADER, "is not the leader");
+        refused(() -> cluster.joiningNode("n2", "10.0.0.12:2380").join(token), ExitCode.NO_LEADER, "is not the leader");
     }
 
     @Test
     void rejectsMalformedRequest() {
         JoinToken token = cluster.token();
-        refused(() -> cluster.newcomer("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "is malformed: name");
-        refused(() -> cluster.newcomer("n2", "10.0.0.12").join(token), ExitCode.USAGE, "is malformed");
+        refused(() -> cluster.joiningNode("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "is malformed: name");
+        refused(() -> cluster.joiningNode("n2", "10.0.0.12").join(token), ExitCode.USAGE, "is malformed");
         refused(
                 () -> cluster.admissions.admit(
                         new JoinRequest(null, null, null, null, null, null, null, null, null, 0, 0, 0, 0), "10.0.0.12"),
@@ -313,7 +320,7 @@ class AdmissionsTest {
     }
 
     private static void refusedWith(
-            Newcomer newcomer, JoinToken token, Consumer<Newcomer> fault, ExitCode code, String message) {
+            JoiningNode newcomer, JoinToken token, Consumer<JoiningNode> fault, ExitCode code, String message) {
         String version = newcomer.version;
         long free = newcomer.diskFreeBytes;
         fault.accept(newcomer);
@@ -324,7 +331,7 @@ class AdmissionsTest {
     }
 
     private static void refused(ThrowingCallable join, ExitCode code, String message) {
-        assertThatThrownBy(join).isInstanceOfSatisfying(Refusal.class, refusal -> {
+        assertThatThrownBy(join).isInstanceOfSatisfying(AgentException.class, refusal -> {
             assertThat(refusal.getMessage()).contains(message);
             assertThat(refusal.exitCode()).isEqualTo(code);
         });

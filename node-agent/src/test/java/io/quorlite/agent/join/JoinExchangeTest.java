@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.LongSerializationPolicy;
-import io.quorlite.agent.join.TestCluster.Newcomer;
-import io.quorlite.agent.pki.AuthorityRecords;
-import io.quorlite.agent.pki.ClusterAuthority;
+import io.quorlite.agent.join.JoinFixture.JoiningNode;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.agent.pki.ClusterCa;
 import io.quorlite.agent.pki.Credentials;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
@@ -17,8 +17,8 @@ import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.pki.ReloadingIdentity;
 import io.quorlite.agent.pki.TestPki;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
@@ -64,13 +64,13 @@ class JoinExchangeTest {
 
     private final List<PeerAddress> reached = new CopyOnWriteArrayList<>();
     private final List<Server> servers = new ArrayList<>();
-    private TestCluster cluster;
-    private Newcomer n2;
+    private JoinFixture cluster;
+    private JoiningNode n2;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder.resolve("n1"));
-        n2 = cluster.newcomer("n2", "10.0.0.12:2380");
+        cluster = new JoinFixture(folder.resolve("n1"));
+        n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
     }
 
     @AfterEach
@@ -87,7 +87,7 @@ class JoinExchangeTest {
         JoinToken token = tokenFor(new PeerAddress(host, server.port()));
         PkiDirectory directory = new PkiDirectory(folder.resolve("n2"));
 
-        JoinGrant grant = exchange(token).ask(at -> n2.request(token), TIMEOUT);
+        JoinGrant grant = exchange(token).send(at -> n2.request(token), TIMEOUT);
 
         NodeSecurity security = NodeSecurity.open(directory, Instant::now);
         grant.store(security, n2.keys);
@@ -110,9 +110,9 @@ class JoinExchangeTest {
         JoinToken token = tokenFor(intruder.address());
 
         refused(
-                () -> exchange(token).ask(at -> n2.request(token), TIMEOUT),
+                () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
                 ExitCode.IDENTITY,
-                intruder.address() + " presented CA " + other.authority.pin().brief() + ", but the token expects "
+                intruder.address() + " presented CA " + other.ca.pin().brief() + ", but the token expects "
                         + token.pins().get(0).brief() + ". The connection may have been intercepted");
         assertThat(reached).isEmpty();
         assertThat(intruder.requests).isEmpty();
@@ -124,7 +124,7 @@ class JoinExchangeTest {
         JoinToken token = tokenFor(new PeerAddress("127.0.0.9", server.port()));
 
         refused(
-                () -> exchange(token).ask(at -> n2.request(token), TIMEOUT),
+                () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
                 ExitCode.IDENTITY,
                 "presented a certificate that is not valid: No subject alternative names matching");
         assertThat(server.requests).isEmpty();
@@ -133,7 +133,7 @@ class JoinExchangeTest {
     /** A company-provided CA has issued these servers valid certificates for the same address. */
     @Test
     void sendsNothingToServerThatIsNotClusterNode() throws Exception {
-        ClusterAuthority authority = new AuthorityRecords(cluster.records)
+        ClusterCa authority = new CaRecords(cluster.records)
                 .signing(cluster.security.directory().keyEncryptionKey().orElseThrow());
         KeyPair keys = LeafCertificates.newKeys();
         X509Certificate elsewhere = LeafCertificates.issue(
@@ -145,18 +145,18 @@ class JoinExchangeTest {
                 Instant.now());
         Credentials neighbour = new Credentials(keys.getPrivate(), List.of(elsewhere, authority.certificate()));
 
-        refusedBeforeAWord(TestPki.printer(authority), "CN=printer, which is not a cluster node");
-        refusedBeforeAWord(neighbour, "belongs to a node of cluster 000000000000004d");
+        assertRejectedBeforeRequest(TestPki.printer(authority), "CN=printer, which is not a cluster node");
+        assertRejectedBeforeRequest(neighbour, "belongs to a node of cluster 000000000000004d");
     }
 
-    private void refusedBeforeAWord(Credentials shown, String problem) throws Exception {
+    private void assertRejectedBeforeRequest(Credentials shown, String problem) throws Exception {
         ReloadingIdentity identity = new ReloadingIdentity(Instant::now);
-        identity.show(shown);
-        identity.believe(List.of(shown.chain().get(1)));
+        identity.setCredentials(shown);
+        identity.setTrustedCas(List.of(shown.chain().get(1)));
         Server server = serve(identity.tls(), 0);
         JoinToken token = tokenFor(server.address());
 
-        refused(() -> exchange(token).ask(at -> n2.request(token), TIMEOUT), ExitCode.IDENTITY, problem);
+        refused(() -> exchange(token).send(at -> n2.request(token), TIMEOUT), ExitCode.IDENTITY, problem);
         assertThat(reached).isEmpty();
         assertThat(server.requests).isEmpty();
     }
@@ -170,7 +170,7 @@ class JoinExchangeTest {
         JoinToken token = tokenFor(
                 new PeerAddress("127.0.0.1", FreePorts.drawOne()), silent, intruder.address(), server.address());
 
-        assertThat(exchange(token).ask(at -> n2.request(token), TIMEOUT)).isNotNull();
+        assertThat(exchange(token).send(at -> n2.request(token), TIMEOUT)).isNotNull();
 
         assertThat(reached).containsExactly(server.address());
     }
@@ -181,7 +181,7 @@ class JoinExchangeTest {
                 tokenFor(new PeerAddress("127.0.0.1", FreePorts.drawOne()), new PeerAddress("no.such.host.invalid", 1));
 
         refused(
-                () -> exchange(token).ask(at -> n2.request(token), TIMEOUT),
+                () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
                 ExitCode.UNREACHABLE,
                 "No member is reachable at the addresses in the token: ");
     }
@@ -190,10 +190,10 @@ class JoinExchangeTest {
     void reportsClustersRejection() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         JoinToken token = tokenFor(server.address());
-        cluster.newcomer("n9", "10.0.0.19:2380").join(token);
+        cluster.joiningNode("n9", "10.0.0.19:2380").join(token);
 
         refused(
-                () -> exchange(token).ask(at -> n2.request(token), TIMEOUT),
+                () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
                 ExitCode.TOKEN,
                 "Token " + token.id() + " was already used by n9");
     }
@@ -203,7 +203,7 @@ class JoinExchangeTest {
         Server server = serve(cluster.security.tls(), 2);
         JoinToken token = tokenFor(server.address());
 
-        JoinGrant grant = exchange(token).ask(at -> n2.request(token), TIMEOUT);
+        JoinGrant grant = exchange(token).send(at -> n2.request(token), TIMEOUT);
 
         assertThat(server.requests).hasSize(3);
         assertThat(grant.members()).extracting(JoinGrant.Peer::name).containsExactly("n1");
@@ -217,7 +217,7 @@ class JoinExchangeTest {
         server.timesBusy.set(2);
         JoinToken token = tokenFor(server.address());
 
-        assertThat(exchange(token).ask(at -> n2.request(token), TIMEOUT)).isNotNull();
+        assertThat(exchange(token).send(at -> n2.request(token), TIMEOUT)).isNotNull();
 
         assertThat(server.requests).hasSize(3);
     }
@@ -231,8 +231,8 @@ class JoinExchangeTest {
             JoinGrant grant = null;
             while (grant == null) {
                 try {
-                    grant = exchange(token).ask(at -> n2.request(token), TIMEOUT);
-                } catch (Refusal broken) {
+                    grant = exchange(token).send(at -> n2.request(token), TIMEOUT);
+                } catch (AgentException broken) {
                     assertThat(broken.exitCode())
                             .as("a link that breaks is no certificate that is wrong: " + broken.text())
                             .isIn(ExitCode.UNREACHABLE, ExitCode.TIMEOUT);
@@ -245,7 +245,7 @@ class JoinExchangeTest {
                     .isGreaterThan(5);
             assertThat(server.requests).as("answers that were lost").hasSizeGreaterThan(1);
             assertThat(cluster.admissions.tokens().get(token.id()).uses()).hasSize(1);
-            assertThat(cluster.records.list(Joining.RECORDS)).hasSize(1);
+            assertThat(cluster.records.list(PendingJoin.RECORDS)).hasSize(1);
         }
     }
 
@@ -257,11 +257,12 @@ class JoinExchangeTest {
 
         // The exchange retries until its timeout, so start with a short one and double it if a slow machine never
         // reached the server.
-        Refusal refusal;
+        AgentException refusal;
         Duration time = Duration.ofSeconds(1);
         do {
             Duration given = time = time.multipliedBy(2);
-            refusal = catchThrowableOfType(Refusal.class, () -> exchange(token).ask(at -> n2.request(token), given));
+            refusal = catchThrowableOfType(
+                    AgentException.class, () -> exchange(token).send(at -> n2.request(token), given));
         } while (reached.isEmpty() && time.compareTo(TIMEOUT) < 0);
 
         assertThat(refusal).hasMessageContaining("may already have been admitted");
@@ -277,7 +278,7 @@ class JoinExchangeTest {
         JoinExchange ahead = new JoinExchange(token, () -> Instant.now().plus(Duration.ofDays(2)), reached::add);
 
         refused(
-                () -> ahead.ask(at -> n2.request(token), TIMEOUT),
+                () -> ahead.send(at -> n2.request(token), TIMEOUT),
                 ExitCode.PREFLIGHT,
                 "This host's clock is 2 d ahead of the cluster's");
     }
@@ -288,13 +289,13 @@ class JoinExchangeTest {
         JoinExchange later = new JoinExchange(token, () -> token.expires().plusSeconds(840), reached::add);
 
         refused(
-                () -> later.ask(at -> n2.request(token), TIMEOUT),
+                () -> later.send(at -> n2.request(token), TIMEOUT),
                 ExitCode.TOKEN,
                 "Token " + token.id() + " expired 14 min ago.");
     }
 
     private JoinToken tokenFor(PeerAddress... endpoints) {
-        return cluster.admissions.tokens().create(Tokens.Wish.DEFAULT, List.of(endpoints));
+        return cluster.admissions.tokens().create(JoinTokens.CreateRequest.DEFAULT, List.of(endpoints));
     }
 
     private JoinExchange exchange(JoinToken token) {
@@ -303,7 +304,7 @@ class JoinExchangeTest {
 
     private static void refused(
             org.assertj.core.api.ThrowableAssert.ThrowingCallable join, ExitCode code, String message) {
-        assertThatThrownBy(join).isInstanceOfSatisfying(Refusal.class, refusal -> {
+        assertThatThrownBy(join).isInstanceOfSatisfying(AgentException.class, refusal -> {
             assertThat(refusal.getMessage()).contains(message);
             assertThat(refusal.exitCode()).isEqualTo(code);
         });
@@ -367,11 +368,11 @@ class JoinExchangeTest {
             Object answer;
             try {
                 if (timesBusy.getAndDecrement() > 0) {
-                    throw new Refusal(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again", "");
+                    throw new AgentException(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again", "");
                 }
                 answer = cluster.admissions.admit(
                         GSON.fromJson(request.substring(request.indexOf("\r\n\r\n")), JoinRequest.class), "10.0.0.12");
-            } catch (Refusal refusal) {
+            } catch (AgentException refusal) {
                 status = "403 Forbidden";
                 answer = new ErrorBody(refusal.code(), refusal.exitCode().number(), refusal.text());
             }

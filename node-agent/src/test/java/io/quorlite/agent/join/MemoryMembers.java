@@ -27,7 +27,7 @@ public final class MemoryMembers implements ClusterMembers {
         return this;
     }
 
-    synchronized void silent(long id) {
+    synchronized void markUnreachable(long id) {
         silentMillis.put(id, Long.MAX_VALUE);
     }
 

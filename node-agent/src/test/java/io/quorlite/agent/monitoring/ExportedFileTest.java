@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.testing.Prometheus;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class ExportedFileTest {
             Files.writeString(written, " ", StandardOpenOption.APPEND);
 
             assertThatThrownBy(() -> file.requireReplaceable(folder))
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(AgentException.class)
                     .hasMessageContaining(written.toString());
         }
     }
@@ -48,11 +48,11 @@ class ExportedFileTest {
     void refusesToReplaceForeignFiles() throws IOException {
         ExportedFile file = ExportedFile.ofResource(RESOURCES.get(0));
         Path there = Files.writeString(folder.resolve(file.name()), "groups: []\n");
-        assertThatThrownBy(() -> file.requireReplaceable(folder)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> file.requireReplaceable(folder)).isInstanceOf(AgentException.class);
 
         Files.delete(there);
         Files.createDirectory(there);
-        assertThatThrownBy(() -> file.requireReplaceable(folder)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> file.requireReplaceable(folder)).isInstanceOf(AgentException.class);
     }
 
     @Test

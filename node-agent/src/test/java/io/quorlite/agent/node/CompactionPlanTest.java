@@ -11,7 +11,7 @@ class CompactionPlanTest {
     @Test
     void retainsConfiguredDuration() {
         CompactionPlan plan = new CompactionPlan(new HistoryRetention(Duration.ofMinutes(30), 0));
-        assertThat(plan.look()).isEqualTo(Duration.ofMinutes(3));
+        assertThat(plan.pollInterval()).isEqualTo(Duration.ofMinutes(3));
 
         for (int minute = 0; minute < 30; minute += 3) {
             assertThat(plan.due(minute * MINUTE, 100 + minute)).isZero();
@@ -24,7 +24,7 @@ class CompactionPlanTest {
 
     @Test
     void pollsTenTimesAnHourForLongRetention() {
-        assertThat(new CompactionPlan(new HistoryRetention(Duration.ofDays(30), 0)).look())
+        assertThat(new CompactionPlan(new HistoryRetention(Duration.ofDays(30), 0)).pollInterval())
                 .isEqualTo(Duration.ofMinutes(6));
     }
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -20,7 +20,7 @@ class PageServerTest {
         if (path.equals("/v1/status")) {
             return "{\"asked\":\"" + path + "\"}";
         }
-        throw new Refusal(ExitCode.UNREACHABLE, "NOT_RUNNING", "The node does not run.", "");
+        throw new AgentException(ExitCode.UNREACHABLE, "NOT_RUNNING", "The node does not run.", "");
     });
 
     @AfterEach
@@ -80,7 +80,7 @@ class PageServerTest {
         for (int port : new int[] {taken, 99_999}) {
             assertThatThrownBy(() -> PageServer.start(port, path -> ""))
                     .isInstanceOfSatisfying(
-                            Refusal.class,
+                            AgentException.class,
                             refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.USAGE))
                     .hasMessageContaining("127.0.0.1:" + port);
         }

@@ -24,13 +24,13 @@ class CertificateChecksTest {
     }
 
     /** Publishes a member's certificate record, as the member does once it uses the certificate. */
-    private void told(long memberId, Credentials shown) {
+    private void publish(long memberId, Credentials shown) {
         ReloadingIdentity identity = pki.identity(shown);
         records.commit(new SystemTxn(
                         List.of(),
                         List.of(NodeCertificate.of(
                                         LeafIdentity.node(TestPki.CLUSTER, memberId, "n" + memberId), identity, shown)
-                                .told())))
+                                .recordChange())))
                 .join();
     }
 
@@ -51,7 +51,7 @@ class CertificateChecksTest {
         assertThat(peers.refusal(pki.node(7).certificate(), 8)).contains("0000000000000007", "0000000000000008");
         assertThat(peers.refusal(otherCluster.certificate(), 7)).contains("belongs to cluster 0000000000000005");
         assertThat(peers.refusal(pki.client().certificate(), 0)).contains("role client");
-        assertThat(peers.refusal(pki.authority.certificate(), 7)).contains("is not a Quorlite node certificate");
+        assertThat(peers.refusal(pki.ca.certificate(), 7)).contains("is not a Quorlite node certificate");
     }
 
     @Test
@@ -98,9 +98,10 @@ class CertificateChecksTest {
         Credentials newest = nodeSince(7, Duration.ofDays(400));
         Credentials notToldYet = nodeSince(7, Duration.ofDays(100));
         Credentials ofAClockAhead = nodeSince(7, Duration.ofDays(-100));
-        assertThat(peers.refusal(newest.certificate(), 7)).contains("expired at", "no record of that member's certificate");
+        assertThat(peers.refusal(newest.certificate(), 7))
+                .contains("expired at", "no record of that member's certificate");
 
-        told(7, newest);
+        publish(7, newest);
 
         assertThat(peers.refusal(newest.certificate(), 7)).isNull();
         assertThat(peers.refusal(notToldYet.certificate(), 7)).isNull();
@@ -124,18 +125,18 @@ class CertificateChecksTest {
         members.follow(records);
         denyList.follow(records);
         Credentials newest = nodeSince(7, Duration.ofDays(400));
-        told(7, newest);
-        told(8, nodeSince(8, Duration.ZERO));
-        told(9, nodeSince(9, Duration.ZERO));
+        publish(7, newest);
+        publish(8, nodeSince(8, Duration.ZERO));
+        publish(9, nodeSince(9, Duration.ZERO));
         LeafIdentity its = LeafIdentity.of(newest.certificate()).orElseThrow();
-        IssuedCertificate issued = IssuedCertificate.of(newest.certificate(), its, pki.authority.pin(), 7);
-        records.commit(new SystemTxn(List.of(), List.of(issued.remembered()))).join();
+        IssuedCertificate issued = IssuedCertificate.of(newest.certificate(), its, pki.ca.pin(), 7);
+        records.commit(new SystemTxn(List.of(), List.of(issued.recordChange()))).join();
         Revocations revocations = new Revocations(records, clock);
 
         records.commit(new SystemTxn(List.of(), revocations.ofMember(7, "stolen")))
                 .join();
-        records.commit(new SystemTxn(List.of(), revocations.forgotten())).join();
-        assertThat(new AuthorityRecords(records).issued()).isEmpty();
+        records.commit(new SystemTxn(List.of(), revocations.expiredDeletions())).join();
+        assertThat(new CaRecords(records).issued()).isEmpty();
 
         assertThat(peers.refusal(newest.certificate(), 7)).isEqualTo("its certificate was revoked");
         assertThat(peers.refusalOfStanding(newest.certificate(), 7)).isEqualTo("its certificate was revoked");
@@ -145,10 +146,10 @@ class CertificateChecksTest {
     void renewalKeepsConnectionWithOldCertificateForAnHour() {
         members.follow(records);
         Credentials old = nodeSince(7, Duration.ofDays(400));
-        told(7, old);
+        publish(7, old);
         assertThat(peers.refusalOfStanding(old.certificate(), 7)).isNull();
 
-        told(7, nodeSince(7, Duration.ZERO));
+        publish(7, nodeSince(7, Duration.ZERO));
 
         assertThat(peers.refusal(old.certificate(), 7)).contains("has a newer certificate");
         assertThat(peers.refusalOfStanding(old.certificate(), 7)).isNull();
@@ -184,7 +185,7 @@ class CertificateChecksTest {
         assertThat(etcd.refusal(pki.client().certificate(), 0)).isNull();
         assertThat(etcd.refusal(pki.node(1).certificate(), 0)).isNull();
         assertThat(etcd.refusal(operator.certificate(), 0)).isNull();
-        assertThat(etcd.refusal(pki.authority.certificate(), 0)).contains("does not belong to this cluster");
+        assertThat(etcd.refusal(pki.ca.certificate(), 0)).contains("does not belong to this cluster");
         assertThat(admin.refusal(operator.certificate(), 0)).isNull();
         assertThat(admin.refusal(pki.node(1).certificate(), 0)).isNull();
         assertThat(admin.refusal(pki.client().certificate(), 0)).contains("role client is not authorized");

@@ -30,7 +30,7 @@ class CertificatesTest {
         TestPki pki = new TestPki();
         X509Certificate certificate = pki.node(7).certificate();
 
-        certificate.verify(pki.authority.certificate().getPublicKey());
+        certificate.verify(pki.ca.certificate().getPublicKey());
         assertThat(LeafIdentity.of(certificate)).contains(LeafIdentity.node(TestPki.CLUSTER, 7, "n7"));
         assertThat(certificate.getSubjectAlternativeNames().stream().map(entry -> String.valueOf(entry.get(1))))
                 .containsExactlyInAnyOrder(
@@ -61,13 +61,13 @@ class CertificatesTest {
 
         assertThat(issued.certificate().getNotBefore()).isBeforeOrEqualTo(now.minus(Duration.ofMinutes(11)));
         assertThat(issued.certificate().getNotAfter())
-                .isEqualTo(pki.authority.certificate().getNotAfter());
+                .isEqualTo(pki.ca.certificate().getNotAfter());
     }
 
     @Test
     void rejectsInvalidHostAndHolderNames() {
         for (String host : List.of("", "a b", "n1_x", "-a", "a..b", "*.example", "n1:2380", "a/b")) {
-            assertThatThrownBy(() -> LeafCertificates.normalHost(host)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> LeafCertificates.canonicalHost(host)).isInstanceOf(IllegalArgumentException.class);
         }
         for (String name : List.of("", "a b", "a/b", "ö", "a".repeat(65))) {
             assertThatThrownBy(() -> LeafIdentity.node(1, 2, name)).isInstanceOf(IllegalArgumentException.class);
@@ -113,7 +113,7 @@ class CertificatesTest {
                 List.of("root.crt", "root.old.key"),
                 List.of("sub.crt", "sub.key"),
                 List.of("sub.crt", "sub.old.key"))) {
-            ClusterAuthority authority = load(files.get(0), files.get(1));
+            ClusterCa authority = load(files.get(0), files.get(1));
             X509Certificate leaf = LeafCertificates.issue(
                     authority,
                     LeafCertificates.newKeys().getPublic(),
@@ -125,7 +125,8 @@ class CertificatesTest {
             assertThat(leaf.getIssuerX500Principal())
                     .isEqualTo(authority.certificate().getSubjectX500Principal());
         }
-        assertThatThrownBy(() -> load("sub.crt", "root.key")).hasMessageContaining("does not match the certificate of CN=sub");
+        assertThatThrownBy(() -> load("sub.crt", "root.key"))
+                .hasMessageContaining("does not match the certificate of CN=sub");
     }
 
     @Test
@@ -136,15 +137,15 @@ class CertificatesTest {
 
         assertThatThrownBy(() -> load("leaf.crt", "leaf.key")).hasMessageContaining("not a CA certificate");
         assertThatThrownBy(() -> load("weak.crt", "weak.key")).hasMessageContaining("weak or unsupported key");
-        assertThatThrownBy(() -> ClusterAuthority.load(
+        assertThatThrownBy(() -> ClusterCa.load(
                         Files.readString(folder.resolve("weak.crt")),
                         Files.readString(folder.resolve("weak.key")),
                         now.plus(Duration.ofDays(31))))
                 .hasMessageContaining("is expired or not yet valid");
     }
 
-    private ClusterAuthority load(String certificate, String key) throws IOException, CertificateException {
-        return ClusterAuthority.load(
+    private ClusterCa load(String certificate, String key) throws IOException, CertificateException {
+        return ClusterCa.load(
                 Files.readString(folder.resolve(certificate)), Files.readString(folder.resolve(key)), Instant.now());
     }
 

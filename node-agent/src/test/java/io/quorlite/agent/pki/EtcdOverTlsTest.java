@@ -195,7 +195,7 @@ class EtcdOverTlsTest {
         BlockingQueue<String> seen = watch(before, "k");
         for (int rotation = 1; rotation <= 3; rotation++) {
             Credentials renewed = pki.node(1);
-            identity.show(renewed);
+            identity.setCredentials(renewed);
 
             put(channel(pki.client()), "k", "v" + rotation);
 
@@ -217,7 +217,7 @@ class EtcdOverTlsTest {
     void etcdctlWorksWithTheFilesOfThePkiDirectory() throws Exception {
         assumeTrue(ETCDCTL.isPresent(), "no etcdctl: run .ci/install-etcd, or name its folder in QUORLITE_ETCD_BIN");
         PkiDirectory directory = new PkiDirectory(folder.resolve("pki"));
-        directory.storeAuthorities(List.of(pki.authority.certificate()));
+        directory.storeTrustedCas(List.of(pki.ca.certificate()));
         directory.store(CertificateRole.CLIENT, pki.client());
 
         assertThat(etcdctl("--cert=client.crt", "--key=client.key", "put", "greeting", "hello"))
@@ -277,7 +277,7 @@ class EtcdOverTlsTest {
 
     private ManagedChannel channel(@Nullable Credentials credentials) throws Exception {
         SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
-                .trustManager(pki.authority.certificate());
+                .trustManager(pki.ca.certificate());
         if (credentials != null) {
             context.keyManager(credentials.key(), credentials.chain());
         }

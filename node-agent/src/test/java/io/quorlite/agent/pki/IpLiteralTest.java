@@ -20,7 +20,7 @@ class IpLiteralTest {
         "N1.Example, n1.example"
     })
     void formatsHostInCanonicalForm(String written, String usual) {
-        assertThat(IpLiteral.normal(written)).isEqualTo(usual);
+        assertThat(IpLiteral.canonical(written)).isEqualTo(usual);
     }
 
     @ParameterizedTest
@@ -31,6 +31,6 @@ class IpLiteralTest {
 
     @Test
     void normalizesIpv4MappedAddressToIpv4() {
-        assertThat(IpLiteral.normal("::ffff:10.0.0.1")).isEqualTo("10.0.0.1");
+        assertThat(IpLiteral.canonical("::ffff:10.0.0.1")).isEqualTo("10.0.0.1");
     }
 }

@@ -16,8 +16,8 @@ final class KeyShareTest {
     void onlyHolderCanDecryptShare() throws GeneralSecurityException {
         KeyShare share = KeyShare.of(secret, holder.getPublic());
 
-        assertThat(share.open(holder.getPrivate())).isEqualTo(secret);
-        assertThatThrownBy(() -> share.open(another.getPrivate())).isInstanceOf(GeneralSecurityException.class);
+        assertThat(share.decrypt(holder.getPrivate())).isEqualTo(secret);
+        assertThatThrownBy(() -> share.decrypt(another.getPrivate())).isInstanceOf(GeneralSecurityException.class);
         assertThat(share.isFor(holder.getPublic())).isTrue();
         assertThat(share.isFor(another.getPublic())).isFalse();
         assertThat(share.toString()).doesNotContain(secret.text());

@@ -44,14 +44,14 @@ class NodeSecurityTest {
 
     @Test
     void initIssuesCertificateForEveryRole() throws Exception {
-        X509Certificate authority = directory.authorities().get(0);
+        X509Certificate authority = directory.trustedCas().get(0);
         for (CertificateRole role : CertificateRole.values()) {
             X509Certificate certificate =
                     directory.credentials(role).orElseThrow().certificate();
             certificate.verify(authority.getPublicKey());
             assertThat(LeafIdentity.of(certificate).orElseThrow().role()).isEqualTo(role);
         }
-        assertThat(new AuthorityRecords(records).issued())
+        assertThat(new CaRecords(records).issued())
                 .extracting(IssuedCertificate::role)
                 .containsExactlyInAnyOrder("node", "client", "admin");
         assertThat(security.peerSecurity()
@@ -63,7 +63,7 @@ class NodeSecurityTest {
 
     @Test
     void noRecordContainsUnencryptedCaKey() throws Exception {
-        String key = Pem.of(new AuthorityRecords(records)
+        String key = Pem.of(new CaRecords(records)
                         .signing(directory.keyEncryptionKey().orElseThrow())
                         .key())
                 .substring(40, 80);
@@ -72,31 +72,31 @@ class NodeSecurityTest {
                 .allSatisfy(found -> assertThat(new String(found.value().unsafeArray(), StandardCharsets.UTF_8))
                         .doesNotContain(key)
                         .doesNotContain("PRIVATE"));
-        assertThatThrownBy(() -> new AuthorityRecords(records).signing(KeyEncryptionKey.generate()))
+        assertThatThrownBy(() -> new CaRecords(records).signing(KeyEncryptionKey.generate()))
                 .isInstanceOf(CertificateException.class);
     }
 
     @Test
     void interruptedInitResumesWithSameCa() throws Exception {
-        SpkiPin pin = new AuthorityRecords(records).signingPin().orElseThrow();
+        SpkiPin pin = new CaRecords(records).signingPin().orElseThrow();
         Files.delete(directory.certificatePath(CertificateRole.NODE));
 
         NodeSecurity again = NodeSecurity.open(directory, now);
         assertThat(again.certificate()).isEmpty();
         again.initialise(records, null, SELF, settings);
 
-        assertThat(new AuthorityRecords(records).signingPin()).contains(pin);
+        assertThat(new CaRecords(records).signingPin()).contains(pin);
         assertThat(again.certificate()).isPresent();
     }
 
     @Test
     void replacesCaOfAbandonedInit() throws Exception {
-        ClusterAuthority company = ClusterAuthority.create(77, now.instant());
+        ClusterCa company = ClusterCa.create(77, now.instant());
         directory.clear();
         NodeSecurity.open(directory, now).initialise(records, company, SELF, settings);
 
-        assertThat(new AuthorityRecords(records).believed()).containsExactly(company.certificate());
-        assertThat(directory.authorities()).containsExactly(company.certificate());
+        assertThat(new CaRecords(records).trusted()).containsExactly(company.certificate());
+        assertThat(directory.trustedCas()).containsExactly(company.certificate());
         directory
                 .credentials(CertificateRole.ADMIN)
                 .orElseThrow()
@@ -106,44 +106,44 @@ class NodeSecurityTest {
         directory.clear();
         NodeSecurity.open(directory, now).initialise(records, null, SELF, settings);
 
-        assertThat(new AuthorityRecords(records).believed()).singleElement().isNotEqualTo(company.certificate());
+        assertThat(new CaRecords(records).trusted()).singleElement().isNotEqualTo(company.certificate());
     }
 
     @Test
     void memberWithLostFilesDoesNotReplaceSharedCa() throws Exception {
-        SpkiPin pin = new AuthorityRecords(records).signingPin().orElseThrow();
-        tellOfAnother(8);
+        SpkiPin pin = new CaRecords(records).signingPin().orElseThrow();
+        publishOtherMember(8);
         directory.clear();
 
         assertThatThrownBy(() -> NodeSecurity.open(directory, now).initialise(records, null, SELF, settings))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("cannot decrypt the CA private key");
 
-        assertThat(new AuthorityRecords(records).signingPin()).contains(pin);
+        assertThat(new CaRecords(records).signingPin()).contains(pin);
     }
 
     @Test
     void renewsAfterTwoThirdsOfLifetime() throws Exception {
         X509Certificate first = security.certificate().orElseThrow();
         ReloadingIdentity shown = new ReloadingIdentity(now);
-        shown.believe(security.authorities());
+        shown.setTrustedCas(security.trustedCas());
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
 
-        now.pass(Duration.ofDays(240));
-        renewal.look();
+        now.advance(Duration.ofDays(240));
+        renewal.check();
         assertThat(directory.credentials(CertificateRole.NODE).orElseThrow().certificate())
                 .isEqualTo(first);
 
-        now.pass(Duration.ofDays(6));
-        renewal.look();
+        now.advance(Duration.ofDays(6));
+        renewal.check();
 
         X509Certificate second =
                 directory.credentials(CertificateRole.NODE).orElseThrow().certificate();
         assertThat(second.getNotAfter()).isAfter(first.getNotAfter());
         assertThat(second.getPublicKey()).isNotEqualTo(first.getPublicKey());
         assertThat(LeafIdentity.of(second)).contains(SELF);
-        assertThat(shown.shown().orElseThrow().certificate()).isEqualTo(second);
-        assertThat(new AuthorityRecords(records).issued()).hasSize(6);
+        assertThat(shown.credentials().orElseThrow().certificate()).isEqualTo(second);
+        assertThat(new CaRecords(records).issued()).hasSize(6);
         renewal.close();
     }
 
@@ -165,10 +165,10 @@ class NodeSecurityTest {
         denyList.follow(records);
         records.commit(SystemTxn.put(DenyList.RECORDS + DenyList.serial(first), Bytes.utf8("{}")))
                 .join();
-        now.pass(Duration.ofDays(300));
+        now.advance(Duration.ofDays(300));
         Renewal renewal = new Renewal(directory, new ReloadingIdentity(now), records, denyList, settings, now);
 
-        renewal.look();
+        renewal.check();
 
         assertThat(directory.credentials(CertificateRole.NODE).orElseThrow().certificate())
                 .isEqualTo(first);
@@ -179,9 +179,9 @@ class NodeSecurityTest {
     void renewsExpiredCertificatesAtFirstCheck() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
-        now.pass(Duration.ofDays(500));
+        now.advance(Duration.ofDays(500));
 
-        renewal.look();
+        renewal.check();
 
         for (CertificateRole role : CertificateRole.values()) {
             directory.credentials(role).orElseThrow().certificate().checkValidity(Date.from(now.instant()));
@@ -192,16 +192,16 @@ class NodeSecurityTest {
     @Test
     void replacesMissingKeysAndStillRenewsOtherRoles() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
-        shown.show(directory.credentials(CertificateRole.NODE).orElseThrow());
-        shown.believe(directory.authorities());
+        shown.setCredentials(directory.credentials(CertificateRole.NODE).orElseThrow());
+        shown.setTrustedCas(directory.trustedCas());
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
         Files.delete(folder.resolve("pki/client.key"));
         Files.delete(folder.resolve("pki/node.key"));
         assertThatThrownBy(() -> directory.credentials(CertificateRole.CLIENT))
                 .hasMessageMatching("the private key .*client.key for the certificate .*client.crt is missing");
-        now.pass(Duration.ofDays(300));
+        now.advance(Duration.ofDays(300));
 
-        renewal.look();
+        renewal.check();
 
         for (CertificateRole role : CertificateRole.values()) {
             X509Certificate certificate =
@@ -218,15 +218,15 @@ class NodeSecurityTest {
     void doesNotRenewCertificateThatExpiresWithCa() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
-        now.pass(ClusterAuthority.LIFETIME.minus(Duration.ofDays(100)));
-        renewal.look();
+        now.advance(ClusterCa.LIFETIME.minus(Duration.ofDays(100)));
+        renewal.check();
         X509Certificate last =
                 directory.credentials(CertificateRole.NODE).orElseThrow().certificate();
-        assertThat(last.getNotAfter()).isEqualTo(directory.authorities().get(0).getNotAfter());
+        assertThat(last.getNotAfter()).isEqualTo(directory.trustedCas().get(0).getNotAfter());
 
         for (int days : new int[] {90, 9, 2, 400}) {
-            now.pass(Duration.ofDays(days));
-            renewal.look();
+            now.advance(Duration.ofDays(days));
+            renewal.check();
         }
 
         assertThat(directory.credentials(CertificateRole.NODE).orElseThrow().certificate())
@@ -238,11 +238,11 @@ class NodeSecurityTest {
     @Test
     void replacesCertificateThatIsNotYetValid() throws Exception {
         ReloadingIdentity shown = new ReloadingIdentity(now);
-        now.pass(Duration.ofDays(700));
-        new Renewal(directory, shown, records, new DenyList(), settings, now).look();
+        now.advance(Duration.ofDays(700));
+        new Renewal(directory, shown, records, new DenyList(), settings, now).check();
 
-        now.pass(Duration.ofDays(-700));
-        new Renewal(directory, shown, records, new DenyList(), settings, now).look();
+        now.advance(Duration.ofDays(-700));
+        new Renewal(directory, shown, records, new DenyList(), settings, now).check();
 
         directory.credentials(CertificateRole.NODE).orElseThrow().certificate().checkValidity(Date.from(now.instant()));
     }
@@ -256,8 +256,8 @@ class NodeSecurityTest {
         X509Certificate good =
                 directory.credentials(CertificateRole.NODE).orElseThrow().certificate();
 
-        now.pass(Duration.ofDays(-700));
-        new Renewal(directory, new ReloadingIdentity(now), records, new DenyList(), settings, now).look();
+        now.advance(Duration.ofDays(-700));
+        new Renewal(directory, new ReloadingIdentity(now), records, new DenyList(), settings, now).check();
 
         assertThat(directory.credentials(CertificateRole.NODE).orElseThrow().certificate())
                 .isEqualTo(good);
@@ -266,17 +266,17 @@ class NodeSecurityTest {
     /** Each issued certificate leaves a system record for a year, and a failed renewal is retried soon. */
     @Test
     void issuesNoCertificateIfKeyCannotBeStored() throws Exception {
-        int issued = new AuthorityRecords(records).issued().size();
-        now.pass(Duration.ofDays(300));
+        int issued = new CaRecords(records).issued().size();
+        now.advance(Duration.ofDays(300));
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
         for (CertificateRole role : CertificateRole.values()) {
-            Files.createDirectories(folder.resolve("pki/" + role.word() + ".key.next.new/in-the-way"));
+            Files.createDirectories(folder.resolve("pki/" + role.label() + ".key.next.new/in-the-way"));
         }
 
-        assertThatThrownBy(renewal::look).hasMessageContaining("cannot renew the node certificate");
+        assertThatThrownBy(renewal::check).hasMessageContaining("cannot renew the node certificate");
 
-        assertThat(new AuthorityRecords(records).issued()).hasSize(issued);
+        assertThat(new CaRecords(records).issued()).hasSize(issued);
         renewal.close();
     }
 
@@ -302,31 +302,31 @@ class NodeSecurityTest {
                 .join();
         X509Certificate revoked =
                 directory.credentials(CertificateRole.CLIENT).orElseThrow().certificate();
-        tellOfAnother(8);
+        publishOtherMember(8);
         ReloadingIdentity shown = new ReloadingIdentity(now);
-        shown.show(directory.credentials(CertificateRole.NODE).orElseThrow());
-        shown.believe(directory.authorities());
+        shown.setCredentials(directory.credentials(CertificateRole.NODE).orElseThrow());
+        shown.setTrustedCas(directory.trustedCas());
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
 
-        now.pass(Duration.ofDays(700));
-        renewal.look();
-        renewal.look();
+        now.advance(Duration.ofDays(700));
+        renewal.check();
+        renewal.check();
         String name = DenyList.RECORDS + DenyList.serial(revoked);
         assertThat(records.get(name)).isPresent();
 
-        tellOfAnother(8); // a second member's clock confirms that the time has passed
-        renewal.look();
+        publishOtherMember(8); // a second member's clock confirms that the time has passed
+        renewal.check();
         assertThat(records.get(name)).isEmpty();
         renewal.close();
     }
 
-    private void tellOfAnother(long memberId) throws Exception {
+    private void publishOtherMember(long memberId) throws Exception {
         LeafIdentity another = LeafIdentity.node(TestPki.CLUSTER, memberId, "n" + memberId);
         Credentials its = new TestPki(now.instant()).issue(another, settings.lifetime(), now.instant());
         records.commit(new SystemTxn(
                         List.of(),
                         List.of(NodeCertificate.of(another, new ReloadingIdentity(now), its)
-                                .told())))
+                                .recordChange())))
                 .join();
     }
 

@@ -29,7 +29,7 @@ class PkiDirectoryTest {
     @Test
     void isEmptyAtFirst() throws IOException {
         assertThat(directory.hasNode()).isFalse();
-        assertThat(directory.authorities()).isEmpty();
+        assertThat(directory.trustedCas()).isEmpty();
         assertThat(directory.credentials(CertificateRole.NODE)).isEmpty();
         assertThat(directory.keyEncryptionKey()).isEmpty();
     }
@@ -40,14 +40,14 @@ class PkiDirectoryTest {
         KeyEncryptionKey kek = KeyEncryptionKey.generate();
         directory.store(CertificateRole.NODE, node);
         directory.store(CertificateRole.CLIENT, pki.client());
-        directory.storeAuthorities(List.of(pki.authority.certificate()));
+        directory.storeTrustedCas(List.of(pki.ca.certificate()));
         directory.store(kek);
 
         PkiDirectory again = new PkiDirectory(folder.resolve("pki"));
 
         assertThat(again.hasNode()).isTrue();
         assertThat(again.credentials(CertificateRole.NODE)).contains(node);
-        assertThat(again.authorities()).containsExactly(pki.authority.certificate());
+        assertThat(again.trustedCas()).containsExactly(pki.ca.certificate());
         assertThat(again.keyEncryptionKey()).contains(kek);
     }
 
@@ -100,22 +100,22 @@ class PkiDirectoryTest {
                         .getPublic()
                         .getEncoded())
                 .isEqualTo(first);
-        directory.forgetJoinKeys();
+        directory.deleteJoinKeys();
         assertThat(directory.joinKeys().getPublic().getEncoded()).isNotEqualTo(first);
     }
 
     @Test
     void decryptionRequiresSameKeyPurposeAndIntactCiphertext() throws Exception {
         KeyEncryptionKey kek = KeyEncryptionKey.generate();
-        var sealed = SealedKey.seal(kek, new byte[] {1, 2, 3}, "a");
+        var sealed = EncryptedKey.encrypt(kek, new byte[] {1, 2, 3}, "a");
         byte[] changed = sealed.toByteArray();
         changed[20] ^= 1;
 
-        assertThat(SealedKey.open(kek, sealed, "a")).containsExactly(1, 2, 3);
-        assertThatThrownBy(() -> SealedKey.open(kek, sealed, "b")).isInstanceOf(GeneralSecurityException.class);
-        assertThatThrownBy(() -> SealedKey.open(KeyEncryptionKey.generate(), sealed, "a"))
+        assertThat(EncryptedKey.decrypt(kek, sealed, "a")).containsExactly(1, 2, 3);
+        assertThatThrownBy(() -> EncryptedKey.decrypt(kek, sealed, "b")).isInstanceOf(GeneralSecurityException.class);
+        assertThatThrownBy(() -> EncryptedKey.decrypt(KeyEncryptionKey.generate(), sealed, "a"))
                 .isInstanceOf(GeneralSecurityException.class);
-        assertThatThrownBy(() -> SealedKey.open(kek, Bytes.wrap(changed), "a"))
+        assertThatThrownBy(() -> EncryptedKey.decrypt(kek, Bytes.wrap(changed), "a"))
                 .isInstanceOf(GeneralSecurityException.class);
     }
 

@@ -48,7 +48,7 @@ class ReloadingIdentityTest {
         seenByServer(client, "TLSv1.3");
         Credentials renewed = pki.node(2);
 
-        client.show(renewed);
+        client.setCredentials(renewed);
 
         assertThat(seenByServer(client, "TLSv1.3")).isEqualTo(renewed.certificate());
     }
@@ -57,10 +57,10 @@ class ReloadingIdentityTest {
     void trustsAddedCaAtNextHandshake() throws Exception {
         TestPki next = new TestPki();
         ReloadingIdentity client = next.identity(next.node(2));
-        client.believe(List.of(pki.authority.certificate(), next.authority.certificate()));
+        client.setTrustedCas(List.of(pki.ca.certificate(), next.ca.certificate()));
         assertThatThrownBy(() -> seenByServer(client, "TLSv1.3")).isInstanceOf(IOException.class);
 
-        server.believe(List.of(pki.authority.certificate(), next.authority.certificate()));
+        server.setTrustedCas(List.of(pki.ca.certificate(), next.ca.certificate()));
 
         assertThat(LeafIdentity.of(seenByServer(client, "TLSv1.3")))
                 .contains(LeafIdentity.node(TestPki.CLUSTER, 2, "n2"));
@@ -73,7 +73,7 @@ class ReloadingIdentityTest {
         TestPki other = new TestPki();
         ReloadingIdentity stranger = pki.identity(other.node(2));
         ReloadingIdentity nobody = new ReloadingIdentity(InstantSource.system());
-        nobody.believe(List.of(pki.authority.certificate()));
+        nobody.setTrustedCas(List.of(pki.ca.certificate()));
 
         for (ReloadingIdentity client : List.of(pki.identity(expired), stranger, nobody)) {
             assertThatThrownBy(() -> seenByServer(client, "TLSv1.3")).isInstanceOf(IOException.class);

@@ -20,7 +20,7 @@ class RevocationsTest {
     private void issued(String serial, long keptBy, long notAfterSeconds) {
         IssuedCertificate certificate = new IssuedCertificate(
                 serial, "admin", "admin", null, LeafIdentity.hex(keptBy), "sha256:00", 1, notAfterSeconds);
-        records.commit(new SystemTxn(List.of(), List.of(certificate.remembered())))
+        records.commit(new SystemTxn(List.of(), List.of(certificate.recordChange())))
                 .join();
     }
 
@@ -44,14 +44,14 @@ class RevocationsTest {
         issued("b1", 2, later);
         issued("c1", 3, now.instant().getEpochSecond() - 1_000);
 
-        commit(revocations.left(Set.of(3L), "it was removed"));
+        commit(revocations.pendingRevocations(Set.of(3L), "it was removed"));
 
         for (int i = 0; i < CERTIFICATES; i++) {
             assertThat(isRevoked("a" + i)).as("certificate " + i).isTrue();
         }
         assertThat(isRevoked("b1")).as("that of another member").isFalse();
         assertThat(isRevoked("c1")).as("one that has ended").isFalse();
-        assertThat(revocations.deniedSince(3)).hasValue(now.instant().getEpochSecond());
-        assertThat(revocations.left(Set.of(3L), "again")).isEmpty();
+        assertThat(revocations.revokedSince(3)).hasValue(now.instant().getEpochSecond());
+        assertThat(revocations.pendingRevocations(Set.of(3L), "again")).isEmpty();
     }
 }

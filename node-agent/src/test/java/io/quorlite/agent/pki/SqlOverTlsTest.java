@@ -57,7 +57,7 @@ class SqlOverTlsTest {
                                 ClientCheck.etcd(() -> TestPki.CLUSTER, new DenyList(), InstantSource.system())))
                         .access(new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false))
                         .build());
-        Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(pki.authority.certificate())));
+        Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(pki.ca.certificate())));
     }
 
     @AfterEach
@@ -102,7 +102,8 @@ class SqlOverTlsTest {
         for (String bad : List.of(url(""), as(new TestPki().client()))) {
             SQLException failure = refused(bad);
             assertThat(failure.getSQLState()).isEqualTo("08001");
-            assertThat(failure.getMessage()).contains("check cacert, and that cert and key were issued by this cluster's CA");
+            assertThat(failure.getMessage())
+                    .contains("check cacert, and that cert and key were issued by this cluster's CA");
         }
         SQLException plain = refused("jdbc:quorlite://127.0.0.1:" + server.port() + "/app");
         assertThat(plain.getMessage()).contains("if the server uses TLS, set the options cacert, cert and key");

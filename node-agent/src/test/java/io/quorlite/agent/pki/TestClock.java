@@ -13,7 +13,7 @@ public final class TestClock implements InstantSource {
         return now;
     }
 
-    public synchronized void pass(Duration time) {
+    public synchronized void advance(Duration time) {
         now = now.plus(time);
     }
 }

@@ -20,7 +20,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 public final class TestPki {
     public static final long CLUSTER = 0xc1f277aa_00000001L;
 
-    public final ClusterAuthority authority;
+    public final ClusterCa ca;
 
     public TestPki() {
         this(Instant.now());
@@ -28,7 +28,7 @@ public final class TestPki {
 
     public TestPki(Instant now) {
         try {
-            authority = ClusterAuthority.create(CLUSTER, now);
+            ca = ClusterCa.create(CLUSTER, now);
         } catch (CertificateException e) {
             throw new AssertionError(e);
         }
@@ -49,13 +49,13 @@ public final class TestPki {
                     keys.getPrivate(),
                     List.of(
                             LeafCertificates.issue(
-                                    authority,
+                                    ca,
                                     keys.getPublic(),
                                     identity,
                                     List.of("127.0.0.1", "::1", "n1.example"),
                                     lifetime,
                                     now),
-                            authority.certificate()));
+                            ca.certificate()));
         } catch (CertificateException e) {
             throw new AssertionError(e);
         }
@@ -64,7 +64,7 @@ public final class TestPki {
     /**
      * Returns credentials for a server at 127.0.0.1 that is not part of any cluster, such as a company CA also issues.
      */
-    public static Credentials printer(ClusterAuthority authority) {
+    public static Credentials printer(ClusterCa authority) {
         KeyPair keys = LeafCertificates.newKeys();
         Instant now = Instant.now();
         try {
@@ -89,8 +89,8 @@ public final class TestPki {
     /** Returns a TLS identity that presents {@code credentials} and trusts this CA. */
     public ReloadingIdentity identity(Credentials credentials) {
         ReloadingIdentity identity = new ReloadingIdentity(InstantSource.system());
-        identity.show(credentials);
-        identity.believe(List.of(authority.certificate()));
+        identity.setCredentials(credentials);
+        identity.setTrustedCas(List.of(ca.certificate()));
         return identity;
     }
 }

@@ -175,6 +175,7 @@ class CsvImportTest {
         load("--no-header", "--skip", "1", file.toString(), "t");
 
         assertThat(rows("SELECT a || b FROM t")).containsExactly("12", "34", "56");
-        assertThatThrownBy(() -> load("a,c\n1,2\n")).hasMessageContaining("a column 'c' that does not exist in table t");
+        assertThatThrownBy(() -> load("a,c\n1,2\n"))
+                .hasMessageContaining("a column 'c' that does not exist in table t");
     }
 }

@@ -3,7 +3,7 @@ package io.quorlite.agent.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.refusal.Refusal;
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.sqlite.StorageException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,7 +39,7 @@ class ShellTest {
         connection.close();
     }
 
-    private Shell shell(StringWriter out, Settings settings) {
+    private Shell shell(StringWriter out, ShellSettings settings) {
         Database database = new Database() {
             @Override
             public Connection connection() {
@@ -52,14 +52,14 @@ class ShellTest {
         return new Shell(database, new PrintWriter(out), settings, () -> false);
     }
 
-    private String run(Settings settings, String script) throws IOException {
+    private String run(ShellSettings settings, String script) throws IOException {
         StringWriter out = new StringWriter();
         shell(out, settings).run(new StringReader(script));
         return out.toString();
     }
 
     private String run(Mode mode, String script) throws IOException {
-        return run(Settings.forPipe(mode, true), script);
+        return run(ShellSettings.forPipe(mode, true), script);
     }
 
     @Test
@@ -104,7 +104,8 @@ class ShellTest {
         };
         StringWriter out = new StringWriter();
         Typed typed = new Typed("SELECT 1 lost;", "SELECT 1 damaged;", "SELECT 1 odd;", "SELECT 'here';");
-        new Shell(database, new PrintWriter(out), Settings.forPipe(Mode.CSV, false), () -> false).converse(typed);
+        new Shell(database, new PrintWriter(out), ShellSettings.forPipe(Mode.CSV, false), () -> false)
+                .runInteractive(typed);
 
         assertThat(typed.failures).containsExactly("the disk is gone", "not a database", "what nobody thought of");
         assertThat(out.toString()).contains("here");
@@ -113,12 +114,12 @@ class ShellTest {
     /** CSV output is escaped on a terminal too, and truncated cells are marked. */
     @Test
     void escapesControlCharactersOnTerminal() throws Exception {
-        assertThat(run(Settings.forTerminal(Mode.CSV, true), ROW)).doesNotContain("\u001b");
-        assertThat(run(Settings.forTerminal(Mode.TABLE, true), ".width 5\nSELECT 'long text' a, 1 b"))
+        assertThat(run(ShellSettings.forTerminal(Mode.CSV, true), ROW)).doesNotContain("\u001b");
+        assertThat(run(ShellSettings.forTerminal(Mode.TABLE, true), ".width 5\nSELECT 'long text' a, 1 b"))
                 .startsWith("a      b\n-----  -\nlong…  1\n")
                 .contains(".width 0");
         assertThat(run(Mode.CSV, "CREATE TABLE \"a\u001b[2J\"(b);\n.tables")).isEqualTo("a\\x1b[2J\n");
-        assertThat(run(Settings.forPipe(Mode.CSV, true).onTerminal(true), ROW))
+        assertThat(run(ShellSettings.forPipe(Mode.CSV, true).onTerminal(true), ROW))
                 .as("typed into a pipe")
                 .doesNotContain("\u001b");
     }
@@ -127,7 +128,7 @@ class ShellTest {
     void fitsTableToTerminalWidth() throws Exception {
         String wide = "SELECT '" + "a".repeat(40) + "' a, 12345678 b, '" + "日".repeat(30) + "' c;";
 
-        String[] lines = run(Settings.forTerminal(Mode.TABLE, true).withLineWidth(50), wide)
+        String[] lines = run(ShellSettings.forTerminal(Mode.TABLE, true).withLineWidth(50), wide)
                 .split("\n");
 
         assertThat(lines[1]).hasSize(50);
@@ -174,16 +175,16 @@ class ShellTest {
     void scriptStopsAtFirstFailure(String script, String message) {
         StringWriter out = new StringWriter();
 
-        assertThatThrownBy(() -> shell(out, Settings.forPipe(Mode.CSV, false))
+        assertThatThrownBy(() -> shell(out, ShellSettings.forPipe(Mode.CSV, false))
                         .run(new StringReader(script.replace("\\n", "\n"))))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(AgentException.class)
                 .hasMessageStartingWith(message);
         assertThat(out).hasToString("1\n");
     }
 
     @Test
     void omitsLineNumberForSingleLineArgument() {
-        assertThatThrownBy(() -> shell(new StringWriter(), Settings.forPipe(Mode.CSV, false))
+        assertThatThrownBy(() -> shell(new StringWriter(), ShellSettings.forPipe(Mode.CSV, false))
                         .run("SELECT nope;\n"))
                 .hasMessage("no such column: nope");
     }
@@ -210,7 +211,7 @@ class ShellTest {
         }
 
         @Override
-        public void failed(Refusal failure) {
+        public void failed(AgentException failure) {
             failures.add(String.valueOf(failure.getMessage()));
         }
     }
@@ -227,7 +228,7 @@ class ShellTest {
                 "x");
         StringWriter out = new StringWriter();
 
-        shell(out, Settings.forTerminal(Mode.CSV, true)).converse(typed);
+        shell(out, ShellSettings.forTerminal(Mode.CSV, true)).runInteractive(typed);
 
         assertThat(out).hasToString("(2 rows changed)\nt\n");
         assertThat(typed.failures).containsExactly("no such column: nope");

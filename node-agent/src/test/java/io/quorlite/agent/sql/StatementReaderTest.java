@@ -7,21 +7,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatementReaderTest {
-    private static List<SqlStatement> read(String text) {
+    private static List<ShellStatement> read(String text) {
         StatementReader reader = new StatementReader();
-        List<SqlStatement> statements = new ArrayList<>();
+        List<ShellStatement> statements = new ArrayList<>();
         for (String line : text.split("\n", -1)) {
             reader.add(line);
             take(reader, statements);
         }
         reader.end();
         take(reader, statements);
-        assertThat(reader.isInside()).isFalse();
+        assertThat(reader.isUnfinished()).isFalse();
         return statements;
     }
 
-    private static void take(StatementReader reader, List<SqlStatement> statements) {
-        for (SqlStatement next = reader.next(); next != null; next = reader.next()) {
+    private static void take(StatementReader reader, List<ShellStatement> statements) {
+        for (ShellStatement next = reader.next(); next != null; next = reader.next()) {
             statements.add(next);
         }
     }
@@ -34,7 +34,7 @@ class StatementReaderTest {
             2;;
             SELECT 3\
             """))
-                .extracting(SqlStatement::text)
+                .extracting(ShellStatement::text)
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("SELECT ';'").endsWith("here */ ;"),
                         second -> assertThat(second).isEqualTo("SELECT\n2;"),
@@ -51,14 +51,16 @@ class StatementReaderTest {
             END;\
             """;
 
-        assertThat(read(trigger + "\nSELECT 1;")).extracting(SqlStatement::text).containsExactly(trigger, "SELECT 1;");
+        assertThat(read(trigger + "\nSELECT 1;"))
+                .extracting(ShellStatement::text)
+                .containsExactly(trigger, "SELECT 1;");
     }
 
     @Test
     void recordsLineNumbersAndIdentifiers() {
-        List<SqlStatement> statements = read("-- first\n\nSELECT 'history' FROM \"KV\";\nSELECT 2;");
+        List<ShellStatement> statements = read("-- first\n\nSELECT 'history' FROM \"KV\";\nSELECT 2;");
 
-        assertThat(statements).extracting(SqlStatement::line).containsExactly(3, 4);
+        assertThat(statements).extracting(ShellStatement::line).containsExactly(3, 4);
         assertThat(statements.get(0).words()).containsExactlyInAnyOrder("select", "from", "kv");
     }
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Refusal;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -33,7 +33,7 @@ class KeyTablesTest {
         @Override
         public void keys(long revision, Visitor visitor) {
             onPage.run();
-            visitor.goOn();
+            visitor.checkCancelled();
             throw new AssertionError("nobody waits for it any more");
         }
 
@@ -54,7 +54,8 @@ class KeyTablesTest {
             for (String table : List.of("kv", "history")) {
                 assertThatThrownBy(() -> opened.prepare(List.of("select", table)))
                         .isInstanceOfSatisfying(
-                                Refusal.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.INTERRUPTED));
+                                AgentException.class,
+                                e -> assertThat(e.exitCode()).isEqualTo(ExitCode.INTERRUPTED));
             }
         }
     }
@@ -65,7 +66,7 @@ class KeyTablesTest {
         try (KeyTables opened = KeyTables.open(new Endless(), 0, SILENT)) {
             assertThatThrownBy(() -> opened.prepare(List.of("create", "view", "v", "as", "select", "from", "kv")))
                     .isInstanceOfSatisfying(
-                            Refusal.class, e -> assertThat(e.hint()).contains("CREATE TEMP VIEW"));
+                            AgentException.class, e -> assertThat(e.hint()).contains("CREATE TEMP VIEW"));
             opened.prepare(List.of("create", "view", "v", "as", "select", "from", "mine"));
         }
     }
@@ -73,10 +74,10 @@ class KeyTablesTest {
     /** This applies even to a statement that copies no keys, because it may sort or fill its own table. */
     @Test
     void abortsStatementIfDiskIsAlmostFull() throws Exception {
-        Refusal full = new Refusal(ExitCode.NO_SPACE, "no room");
+        AgentException full = new AgentException(ExitCode.NO_SPACE, "no room");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
                 Statement statement = connection.createStatement()) {
-            RoomGuard guard = RoomGuard.on(connection, () -> {
+            SpaceGuard guard = SpaceGuard.on(connection, () -> {
                 throw full;
             });
             String many =
@@ -84,8 +85,8 @@ class KeyTablesTest {
                             + " SELECT i FROM n";
 
             assertThatThrownBy(() -> statement.execute(many)).isInstanceOf(SQLException.class);
-            assertThat(guard.takeRefusal()).isSameAs(full);
-            assertThat(guard.takeRefusal()).isNull();
+            assertThat(guard.takeAbortReason()).isSameAs(full);
+            assertThat(guard.takeAbortReason()).isNull();
         }
     }
 }

@@ -68,7 +68,8 @@ class JoinTokenTest {
     void reportsTokenTruncatedBeforeLengthField() {
         for (int length = JoinToken.PREFIX.length(); length < 9; length++) {
             String cut = THREE_ENDPOINTS.text().substring(0, length);
-            assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("cut off after the first few characters");
+            assertThatThrownBy(() -> JoinToken.parse(cut))
+                    .hasMessageContaining("cut off after the first few characters");
         }
     }
 
@@ -87,10 +88,12 @@ class JoinTokenTest {
 
     @Test
     void distinguishesLaterFormatFromOtherInvalidInput() {
-        assertThatThrownBy(() -> JoinToken.parse("nat2_AAAA")).hasMessageContaining("does not support the token's format");
+        assertThatThrownBy(() -> JoinToken.parse("nat2_AAAA"))
+                .hasMessageContaining("does not support the token's format");
         assertThatThrownBy(() -> JoinToken.parse("K10abc::server:x")).hasMessageContaining("not a join token");
         assertThatThrownBy(() -> JoinToken.parse(" ")).hasMessageContaining("empty");
-        assertThatThrownBy(() -> JoinToken.parse(THREE_ENDPOINTS.text() + "AA")).hasMessageContaining("extra characters");
+        assertThatThrownBy(() -> JoinToken.parse(THREE_ENDPOINTS.text() + "AA"))
+                .hasMessageContaining("extra characters");
     }
 
     /** Returns the token in the plain form, which can be typed by hand. */
@@ -124,7 +127,7 @@ class JoinTokenTest {
 
     @Test
     void toStringShowsIdButNotSecret() {
-        JoinToken drawn = JoinToken.draw(
+        JoinToken drawn = JoinToken.generate(
                 new SecureRandom(), 1, List.of(PIN), Role.SPARE, Instant.EPOCH, THREE_ENDPOINTS.endpoints());
 
         assertThat(drawn.toString())

@@ -44,14 +44,14 @@ class TracesTest {
     @TempDir
     Path folder;
 
-    private static JsonObject next(SmallCollector collector) throws InterruptedException {
+    private static JsonObject next(MockCollector collector) throws InterruptedException {
         return Objects.requireNonNull(collector.spans.poll(60, TimeUnit.SECONDS), "no span came");
     }
 
     /** Tests end to end, from the client's {@code traceparent} header to the span at the collector. */
     @Test
     void spanJoinsClientsSampledTrace() throws Exception {
-        try (SmallCollector collector = new SmallCollector();
+        try (MockCollector collector = new MockCollector();
                 Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 EtcdServer server = EtcdServer.start(
                         store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
@@ -125,7 +125,7 @@ class TracesTest {
 
     @Test
     void samplesCallWithoutTraceContextAsRootSpan() throws Exception {
-        try (SmallCollector collector = new SmallCollector();
+        try (MockCollector collector = new MockCollector();
                 Traces traces = Traces.start(collector.address(), 1_000_000, ORIGIN)) {
             traces.ended(PUT, null, 5, 14);
 
@@ -139,7 +139,7 @@ class TracesTest {
     @Test
     @Full
     void countsRejectedSpansAsDropped() throws Exception {
-        try (SmallCollector collector = new SmallCollector()) {
+        try (MockCollector collector = new MockCollector()) {
             Traces traces = Traces.start(collector.address(), 1_000_000, ORIGIN);
             collector.answer = "{\"partialSuccess\":{\"rejectedSpans\":\"1\"}}";
             traces.ended(PUT, null, 5, 0);
@@ -160,7 +160,7 @@ class TracesTest {
     /** The collector starts its response and then stalls. */
     @Test
     void timesOutOnStalledResponse() throws Exception {
-        try (SmallCollector collector = new SmallCollector()) {
+        try (MockCollector collector = new MockCollector()) {
             collector.stalls = true;
             Collector client = new Collector(collector.address(), ORIGIN, Duration.ofSeconds(1));
 

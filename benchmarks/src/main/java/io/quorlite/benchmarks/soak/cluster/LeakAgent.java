@@ -52,14 +52,14 @@ public final class LeakAgent implements Runnable {
         while (true) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(everyMillis));
             try {
-                lose();
+                leak();
             } catch (IOException e) {
                 continue; // the directory does not exist yet
             }
         }
     }
 
-    private void lose() throws IOException {
+    private void leak() throws IOException {
         switch (what) {
             case "memory" -> {
                 byte[] touched = new byte[BYTES];

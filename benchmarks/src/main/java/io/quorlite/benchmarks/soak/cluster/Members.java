@@ -18,7 +18,7 @@ public final class Members implements AutoCloseable {
     public static final int SIZE = 3;
 
     private final Path folder;
-    private final List<Member> members = new ArrayList<>();
+    private final List<SoakNode> members = new ArrayList<>();
 
     /**
      * Prepares the nodes without starting them.
@@ -36,11 +36,11 @@ public final class Members implements AutoCloseable {
         for (int i = 1; i <= SIZE; i++) {
             String options =
                     i == Leak.NODE && leak != Leak.NONE ? log + " " + leak.jvmOption(this.folder, seconds) : log;
-            members.add(new Member(launcher, this.folder, "n" + i, network + (10 + i), options));
+            members.add(new SoakNode(launcher, this.folder, "n" + i, network + (10 + i), options));
         }
     }
 
-    public List<Member> all() {
+    public List<SoakNode> all() {
         return members;
     }
 
@@ -51,7 +51,7 @@ public final class Members implements AutoCloseable {
     /** Initializes the first node, joins the others, and waits until the cluster can tolerate a node failure. */
     public void form() throws IOException, InterruptedException {
         members.get(0).init();
-        for (Member newcomer : members.subList(1, SIZE)) {
+        for (SoakNode newcomer : members.subList(1, SIZE)) {
             newcomer.join(members.get(0));
         }
         members.get(0).run("status", "--wait", "ha", "--timeout", "120s");
@@ -60,7 +60,7 @@ public final class Members implements AutoCloseable {
     /** Copies the nodes' logs to the results directory. */
     public void copyLogs(Path results) throws IOException {
         Files.createDirectories(results);
-        for (Member member : members) {
+        for (SoakNode member : members) {
             Path log = member.directory().resolve("node.log");
             if (Files.exists(log)) {
                 Files.copy(log, results.resolve(member.name() + ".log"), StandardCopyOption.REPLACE_EXISTING);
@@ -70,7 +70,7 @@ public final class Members implements AutoCloseable {
 
     /** Stops all nodes without deleting their files. */
     public void end() throws InterruptedException {
-        for (Member member : members) {
+        for (SoakNode member : members) {
             member.end();
         }
     }

@@ -2,7 +2,7 @@ package io.quorlite.benchmarks.soak.report;
 
 import io.quorlite.benchmarks.soak.samples.Quantity;
 import io.quorlite.benchmarks.soak.samples.Recording;
-import io.quorlite.benchmarks.soak.samples.Sample;
+import io.quorlite.benchmarks.soak.samples.SoakSample;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +22,7 @@ public final class MinuteLine {
      * @param news the restarts and kills during that minute
      */
     public static String of(Recording recording, double seconds, double perSecond, List<String> news) {
-        List<Sample> minute = recording.samples().stream()
+        List<SoakSample> minute = recording.samples().stream()
                 .filter(sample -> sample.seconds() > seconds - MINUTE)
                 .toList();
         return String.format(
@@ -48,11 +48,11 @@ public final class MinuteLine {
     }
 
     /** Formats the p50 and p99 latencies, each as the median over all nodes and samples. */
-    private static String latency(List<Sample> minute, Quantity p50, Quantity p99) {
-        return String.format(Locale.ROOT, "%.1f/%.1f", middle(minute, p50), middle(minute, p99));
+    private static String latency(List<SoakSample> minute, Quantity p50, Quantity p99) {
+        return String.format(Locale.ROOT, "%.1f/%.1f", median(minute, p50), median(minute, p99));
     }
 
-    private static double middle(List<Sample> minute, Quantity quantity) {
+    private static double median(List<SoakSample> minute, Quantity quantity) {
         double[] values = minute.stream()
                 .flatMap(sample -> sample.nodes().stream())
                 .filter(node -> node.containsKey(quantity))
@@ -67,7 +67,7 @@ public final class MinuteLine {
     }
 
     /** Formats each node's value in the latest sample. */
-    private static String each(List<Sample> minute, OfNode value) {
+    private static String each(List<SoakSample> minute, OfNode value) {
         if (minute.isEmpty()) {
             return "–";
         }

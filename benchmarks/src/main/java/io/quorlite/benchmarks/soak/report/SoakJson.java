@@ -3,11 +3,11 @@ package io.quorlite.benchmarks.soak.report;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
-import io.quorlite.benchmarks.report.Circumstances;
-import io.quorlite.benchmarks.soak.samples.Mark;
+import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.soak.samples.Quantity;
 import io.quorlite.benchmarks.soak.samples.Recording;
-import io.quorlite.benchmarks.soak.samples.Sample;
+import io.quorlite.benchmarks.soak.samples.Restart;
+import io.quorlite.benchmarks.soak.samples.SoakSample;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class SoakJson {
 
     /** A run's environment, totals and first wrong response, if any. */
     public record Facts(
-            Circumstances circumstances,
+            BenchmarkEnvironment circumstances,
             long answered,
             long refused,
             long changes,
@@ -43,12 +43,12 @@ public final class SoakJson {
             boolean passed,
             String verdict,
             Facts facts,
-            List<Mark> restarts,
+            List<Restart> restarts,
             List<@Nullable Double> seconds,
             Map<String, Map<Quantity, List<@Nullable Double>>> nodes,
             Map<Quantity, List<@Nullable Double>> machine) {}
 
-    public static String of(Run run, Verdict verdict) {
+    public static String of(Run run, SoakVerdict verdict) {
         Recording recording = run.recording;
         Map<String, Map<Quantity, List<@Nullable Double>>> nodes = new TreeMap<>();
         for (int i = 0; i < recording.nodes().size(); i++) {
@@ -100,14 +100,14 @@ public final class SoakJson {
             throw new JsonParseException("no run of soak");
         }
         List<String> names = List.copyOf(columns.nodes.keySet());
-        List<Sample> samples = new ArrayList<>();
+        List<SoakSample> samples = new ArrayList<>();
         for (int i = 0; i < columns.seconds.size(); i++) {
             List<Map<Quantity, Double>> nodes = new ArrayList<>();
             for (String name : names) {
                 nodes.add(row(columns.nodes.get(name), i));
             }
             Double seconds = columns.seconds.get(i);
-            samples.add(new Sample(seconds == null ? 0 : seconds, nodes, row(columns.machine, i)));
+            samples.add(new SoakSample(seconds == null ? 0 : seconds, nodes, row(columns.machine, i)));
         }
         return new Run(columns.facts, new Recording(names, samples, columns.restarts));
     }

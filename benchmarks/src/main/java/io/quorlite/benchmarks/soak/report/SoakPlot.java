@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.soak.report;
 
-import io.quorlite.benchmarks.soak.samples.Mark;
 import io.quorlite.benchmarks.soak.samples.Quantity;
 import io.quorlite.benchmarks.soak.samples.Recording;
+import io.quorlite.benchmarks.soak.samples.Restart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class SoakPlot {
         List<double[]> lines = new ArrayList<>();
         boolean ofMachine = quantity == Quantity.CONTROL;
         for (int node = 0; node < (ofMachine ? 1 : recording.nodes().size()); node++) {
-            lines.add(thinned(ofMachine ? recording.ofMachine(quantity) : recording.ofNode(node, quantity)));
+            lines.add(downsampled(ofMachine ? recording.ofMachine(quantity) : recording.ofNode(node, quantity)));
         }
         double[] values = lines.stream()
                 .flatMapToDouble(Arrays::stream)
@@ -128,7 +128,7 @@ public final class SoakPlot {
         return quantity.title() + (quantity.unit().isEmpty() ? "" : ", " + quantity.unit());
     }
 
-    private void mark(Mark mark, int x, int y) {
+    private void mark(Restart mark, int x, int y) {
         double at = x + WIDTH * mark.from() / end;
         int bottom = y + HEIGHT;
         String shape = mark.killed() ? "m-4 -10l8 8m0 -8l-8 8" : "v-10";
@@ -150,7 +150,7 @@ public final class SoakPlot {
     }
 
     /** Downsamples the values to the median of each of at most {@code POINTS} time spans. */
-    private double[] thinned(double[] values) {
+    private double[] downsampled(double[] values) {
         List<List<Double>> spans = new ArrayList<>();
         int points = Math.min(POINTS, Math.max(1, values.length));
         for (int i = 0; i < points; i++) {

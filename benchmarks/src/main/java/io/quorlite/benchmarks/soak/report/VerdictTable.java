@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.soak.report;
 
-import io.quorlite.benchmarks.soak.judge.Finding;
-import io.quorlite.benchmarks.soak.judge.Rise;
+import io.quorlite.benchmarks.soak.judge.LeakFinding;
+import io.quorlite.benchmarks.soak.judge.Trend;
 import io.quorlite.benchmarks.soak.samples.Quantity;
 import java.util.List;
 import java.util.Locale;
@@ -15,11 +15,11 @@ public final class VerdictTable {
      *
      * @param nodes the nodes' names
      */
-    public static String of(Verdict verdict, List<String> nodes) {
+    public static String of(SoakVerdict verdict, List<String> nodes) {
         StringBuilder table = new StringBuilder("| | " + String.join(" | ", nodes) + " |\n| --- |");
         nodes.forEach(node -> table.append(" ---: |"));
         for (Quantity quantity : Quantity.values()) {
-            List<Finding> findings = verdict.findings().stream()
+            List<LeakFinding> findings = verdict.findings().stream()
                     .filter(finding -> finding.quantity() == quantity)
                     .toList();
             if (!findings.isEmpty()) {
@@ -32,11 +32,11 @@ public final class VerdictTable {
         return table.append("\n\n").append(verdict.word()).toString();
     }
 
-    private static String cell(Finding finding) {
+    private static String cell(LeakFinding finding) {
         if (finding.rise().isEmpty()) {
             return "–";
         }
-        Rise rise = finding.rise().get();
+        Trend rise = finding.rise().get();
         return String.format(
                 Locale.ROOT, "%.1f (%+.1f/h)%s", rise.last(), rise.perHour(), finding.rises() ? " **rises**" : "");
     }

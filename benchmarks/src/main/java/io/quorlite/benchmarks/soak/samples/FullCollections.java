@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.soak.samples;
 
-import io.quorlite.benchmarks.soak.cluster.Member;
+import io.quorlite.benchmarks.soak.cluster.SoakNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +18,10 @@ public final class FullCollections implements AutoCloseable {
     private static final long SECONDS_MAX = 60;
 
     private final Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    private final List<Member> members;
+    private final List<SoakNode> members;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    public FullCollections(List<Member> members, long seconds) {
+    public FullCollections(List<SoakNode> members, long seconds) {
         this.members = members;
         if (Files.isExecutable(jcmd)) {
             timer.scheduleWithFixedDelay(
@@ -31,7 +31,7 @@ public final class FullCollections implements AutoCloseable {
     }
 
     private void collect() {
-        for (Member member : members) {
+        for (SoakNode member : members) {
             Optional<ProcessHandle> node = member.process();
             try {
                 if (node.isPresent()) {

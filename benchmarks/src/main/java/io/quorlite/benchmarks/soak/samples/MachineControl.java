@@ -20,7 +20,7 @@ import org.HdrHistogram.Recorder;
  */
 final class MachineControl implements AutoCloseable {
     private static final long PERIOD_MILLIS = 250;
-    private static final int HAND_OVERS = 5;
+    private static final int HANDOFFS = 5;
     private static final int SYNCS = 2;
     private static final int BYTES = 4096;
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -46,7 +46,7 @@ final class MachineControl implements AutoCloseable {
     private void measure() {
         try {
             long start = System.nanoTime();
-            for (int i = 0; i < HAND_OVERS; i++) {
+            for (int i = 0; i < HANDOFFS; i++) {
                 partner.submit(() -> {}).get();
             }
             long handedOver = System.nanoTime();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** All samples and restarts of a soak run. */
-public record Recording(List<String> nodes, List<Sample> samples, List<Mark> marks) {
+public record Recording(List<String> nodes, List<SoakSample> samples, List<Restart> marks) {
     /** Returns a node's values of a quantity over time, with NaN for missing samples. */
     public double[] ofNode(int node, Quantity quantity) {
         return column(sample -> sample.nodes().get(node).getOrDefault(quantity, Double.NaN));
@@ -15,10 +15,10 @@ public record Recording(List<String> nodes, List<Sample> samples, List<Mark> mar
     }
 
     public double[] seconds() {
-        return column(Sample::seconds);
+        return column(SoakSample::seconds);
     }
 
-    private double[] column(ToDoubleFunction<Sample> value) {
+    private double[] column(ToDoubleFunction<SoakSample> value) {
         return samples.stream().mapToDouble(value).toArray();
     }
 }

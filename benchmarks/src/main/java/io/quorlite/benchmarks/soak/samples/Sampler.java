@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.soak.samples;
 
-import io.quorlite.benchmarks.soak.cluster.Member;
 import io.quorlite.benchmarks.soak.cluster.Members;
-import io.quorlite.benchmarks.soak.traffic.Alarm;
-import io.quorlite.benchmarks.soak.traffic.Api;
+import io.quorlite.benchmarks.soak.cluster.SoakNode;
+import io.quorlite.benchmarks.soak.traffic.AbortSignal;
+import io.quorlite.benchmarks.soak.traffic.MemberClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,32 +19,33 @@ import org.HdrHistogram.Histogram;
 /** Samples all nodes and the machine every few seconds and records the results. Thread-safe. */
 public final class Sampler implements AutoCloseable {
     private final Members members;
-    private final List<Api> apis;
-    private final Alarm alarm;
+    private final List<MemberClient> apis;
+    private final AbortSignal alarm;
     private final long startNanos;
     private final MachineControl control;
-    private final Processors processors = new Processors();
+    private final CpuUsage processors = new CpuUsage();
     private final Map<Long, RunQueue> queues = new HashMap<>(); // by PID
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final List<Sample> samples = new ArrayList<>(); // guarded by this, as are the marks
-    private final List<Mark> marks = new ArrayList<>();
+    private final List<SoakSample> samples = new ArrayList<>(); // guarded by this, as are the marks
+    private final List<Restart> marks = new ArrayList<>();
 
     /**
      * Starts sampling.
      *
      * @param apis the members' clients, in member order
      */
-    public Sampler(Members members, List<Api> apis, Alarm alarm, long startNanos, double seconds) throws IOException {
+    public Sampler(Members members, List<MemberClient> apis, AbortSignal alarm, long startNanos, double seconds)
+            throws IOException {
         this.members = members;
         this.apis = apis;
         this.alarm = alarm;
         this.startNanos = startNanos;
         this.control = new MachineControl(members.folder().resolve("control"));
         long period = (long) (seconds * 1e3);
-        timer.scheduleAtFixedRate(this::look, period, period, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(this::sampleSafely, period, period, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void sampleSafely() {
         try {
             take();
         } catch (RuntimeException e) {
@@ -56,12 +57,12 @@ public final class Sampler implements AutoCloseable {
         List<Map<Quantity, Double>> nodes = new ArrayList<>();
         List<Optional<ProcessHandle>> processes = new ArrayList<>();
         for (int i = 0; i < apis.size(); i++) {
-            Member member = members.all().get(i);
+            SoakNode member = members.all().get(i);
             Map<Quantity, Double> values = new EnumMap<>(Quantity.class);
             Optional<ProcessHandle> process = member.process();
             process.ifPresent(node ->
                     ProcessFiles.read(node.pid(), members.folder().resolve("gc-" + node.pid() + ".log"), values));
-            DataDirectory.read(member.directory(), values);
+            DirectorySizes.read(member.directory(), values);
             latency(apis.get(i).takeWrites(), Quantity.WRITE_P50, Quantity.WRITE_P99, values);
             latency(apis.get(i).takeReads(), Quantity.READ_P50, Quantity.READ_P99, values);
             process.ifPresent(
@@ -73,7 +74,7 @@ public final class Sampler implements AutoCloseable {
         processors.read(processes, nodes, machine);
         control.read(machine);
         synchronized (this) {
-            samples.add(new Sample(seconds(), nodes, machine));
+            samples.add(new SoakSample(seconds(), nodes, machine));
         }
     }
 
@@ -89,12 +90,12 @@ public final class Sampler implements AutoCloseable {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    public synchronized void mark(Mark mark) {
+    public synchronized void mark(Restart mark) {
         marks.add(mark);
     }
 
     public synchronized Recording recording() {
-        List<String> names = members.all().stream().map(Member::name).toList();
+        List<String> names = members.all().stream().map(SoakNode::name).toList();
         return new Recording(names, List.copyOf(samples), List.copyOf(marks));
     }
 

@@ -9,16 +9,16 @@ import java.util.function.Consumer;
  * Checks lease expiry: a leased key must not be deleted before its TTL or survive long after it, and a key whose lease
  * is kept alive must stay. Thread-safe.
  */
-final class Expiries implements Consumer<Change> {
+final class Expiries implements Consumer<WatchedChange> {
     /** The tolerated delay of an expiry. Each new leader restarts all TTLs, and a busy machine adds delay. */
     private static final long LATE_SECONDS = 180;
 
-    private final Alarm alarm;
+    private final AbortSignal alarm;
     private final long lifeSeconds;
     // the lease grant time in nanoseconds, for each key that should expire
     private final Map<String, Long> granted = new ConcurrentHashMap<>();
 
-    Expiries(Alarm alarm, long lifeSeconds) {
+    Expiries(AbortSignal alarm, long lifeSeconds) {
         this.alarm = alarm;
         this.lifeSeconds = lifeSeconds;
     }
@@ -37,11 +37,11 @@ final class Expiries implements Consumer<Change> {
     }
 
     @Override
-    public void accept(Change change) {
+    public void accept(WatchedChange change) {
         if (!change.deletion()) {
             return;
         }
-        if (change.key().startsWith(KeptLease.PREFIX)) {
+        if (change.key().startsWith(KeepAliveLease.PREFIX)) {
             alarm.raise("a lease has expired that was renewed all the time: " + change);
         }
         Long since = granted.remove(change.key());
@@ -50,7 +50,7 @@ final class Expiries implements Consumer<Change> {
         }
     }
 
-    void look() {
+    void checkOverdue() {
         long latest = System.nanoTime() - TimeUnit.SECONDS.toNanos(2 * lifeSeconds + LATE_SECONDS);
         granted.forEach((key, since) -> {
             if (since - latest < 0) {

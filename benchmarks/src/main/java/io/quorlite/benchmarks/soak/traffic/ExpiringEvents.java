@@ -21,19 +21,19 @@ final class ExpiringEvents {
 
     private record Lease(long id, long grantedNanos) {}
 
-    private final Alarm alarm;
-    private final Chronicle chronicle;
+    private final AbortSignal alarm;
+    private final WatchChecker chronicle;
     private final Expiries expiries;
     private final AtomicLong numbers = new AtomicLong();
     private Lease lease = new Lease(0, 0); // guarded by this
 
-    ExpiringEvents(Alarm alarm, Chronicle chronicle, Expiries expiries) {
+    ExpiringEvents(AbortSignal alarm, WatchChecker chronicle, Expiries expiries) {
         this.alarm = alarm;
         this.chronicle = chronicle;
         this.expiries = expiries;
     }
 
-    void create(Api api) {
+    void create(MemberClient api) {
         Lease current = lease(api);
         try {
             create(api, current);
@@ -45,11 +45,11 @@ final class ExpiringEvents {
         }
     }
 
-    private void create(Api api, Lease current) {
+    private void create(MemberClient api, Lease current) {
         long number = numbers.incrementAndGet();
         String key = PREFIX + "event-" + number;
         ByteString value = Values.of(key, number, BYTES);
-        TxnResponse answer = api.kv().txn(Requests.put(key, 0, value, current.id));
+        TxnResponse answer = api.kv().txn(ApiServerRequests.put(key, 0, value, current.id));
         if (!answer.getSucceeded()) {
             alarm.raise(api.name() + " did not create " + key + ", which is new");
         }
@@ -57,7 +57,7 @@ final class ExpiringEvents {
         expiries.expect(key, current.grantedNanos);
     }
 
-    private synchronized Lease lease(Api api) {
+    private synchronized Lease lease(MemberClient api) {
         long now = System.nanoTime();
         long life = expiries.lifeSeconds();
         if (lease.id == 0 || now - lease.grantedNanos > TAKING * TimeUnit.SECONDS.toNanos(life)) {

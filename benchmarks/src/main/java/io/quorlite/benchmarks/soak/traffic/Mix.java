@@ -33,18 +33,18 @@ final class Mix {
 
     private final ObjectRequests objects;
     private final ExpiringEvents events;
-    private final Population pods = new Population("/registry/pods/default/");
-    private final Population heartbeats = new Population("/registry/leases/kube-node-lease/");
+    private final ObjectPool pods = new ObjectPool("/registry/pods/default/");
+    private final ObjectPool heartbeats = new ObjectPool("/registry/leases/kube-node-lease/");
     private final AtomicLong podsMade = new AtomicLong();
     private final AtomicLong heartbeatsMade = new AtomicLong();
 
-    Mix(Alarm alarm, Chronicle chronicle, Expiries expiries) {
+    Mix(AbortSignal alarm, WatchChecker chronicle, Expiries expiries) {
         this.objects = new ObjectRequests(alarm, chronicle);
         this.events = new ExpiringEvents(alarm, chronicle, expiries);
     }
 
     /** Sends one request, or several for a paginated list, and returns the number of successful requests. */
-    int request(Api api, long number, long dueNanos) {
+    int request(MemberClient api, long number, long dueNanos) {
         SplittableRandom random = new SplittableRandom(number);
         int kind = random.nextInt(100);
         if (kind >= 98) {
@@ -63,13 +63,13 @@ final class Mix {
             asked = get(api, kind < 90 ? pods : heartbeats);
         }
         if (asked) {
-            api.took(kind < WRITES, System.nanoTime() - dueNanos);
+            api.recordLatency(kind < WRITES, System.nanoTime() - dueNanos);
         }
         return asked ? 1 : 0;
     }
 
     /** Updates the least recently used object, or creates a new one while there are fewer than {@code size}. */
-    private boolean put(Api api, Population population, int size, AtomicLong made, int bytes) {
+    private boolean put(MemberClient api, ObjectPool population, int size, AtomicLong made, int bytes) {
         StoredObject object = made.get() < size ? absent(population, made, bytes) : population.take();
         if (object == null) {
             return false; // all objects are in use by other requests
@@ -83,7 +83,7 @@ final class Mix {
     }
 
     /** Deletes a pod if there are more than the target number, otherwise creates one. */
-    private void replacePod(Api api) {
+    private void replacePod(MemberClient api) {
         StoredObject object = pods.size() > PODS ? pods.take() : null;
         if (object == null) {
             objects.put(api, pods, absent(pods, podsMade, POD_BYTES));
@@ -94,12 +94,12 @@ final class Mix {
         }
     }
 
-    private static StoredObject absent(Population population, AtomicLong made, int bytes) {
+    private static StoredObject absent(ObjectPool population, AtomicLong made, int bytes) {
         String name = String.format(Locale.ROOT, "%s%06d", population.prefix(), made.incrementAndGet());
         return StoredObject.absent(name, bytes);
     }
 
-    private boolean get(Api api, Population population) {
+    private boolean get(MemberClient api, ObjectPool population) {
         StoredObject object = population.take();
         if (object != null) {
             objects.get(api, population, object);

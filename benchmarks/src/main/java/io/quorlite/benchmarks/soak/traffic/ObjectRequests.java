@@ -19,43 +19,43 @@ final class ObjectRequests {
     private static final int PAGE = 100;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    private final Alarm alarm;
-    private final Chronicle chronicle;
+    private final AbortSignal alarm;
+    private final WatchChecker chronicle;
     private final AtomicLong writes = new AtomicLong();
 
-    ObjectRequests(Alarm alarm, Chronicle chronicle) {
+    ObjectRequests(AbortSignal alarm, WatchChecker chronicle) {
         this.alarm = alarm;
         this.chronicle = chronicle;
     }
 
     /** Creates or updates an object. {@code object} must be new or have been taken from the population. */
-    void put(Api api, Population population, StoredObject object) {
+    void put(MemberClient api, ObjectPool population, StoredObject object) {
         long number = writes.incrementAndGet();
         ByteString value = object.value(number);
-        StoredObject after = object.perhaps(number);
+        StoredObject after = object.afterUnknownOutcome(number);
         try {
-            long revision = write(api, object, Requests.put(object.key(), object.modRevision(), value, 0));
+            long revision = write(api, object, ApiServerRequests.put(object.key(), object.modRevision(), value, 0));
             chronicle.acknowledged(revision, object.key(), value);
             after = object.written(revision, number);
         } finally {
-            population.giveBack(after);
+            population.release(after);
         }
     }
 
-    void delete(Api api, Population population, StoredObject object) {
+    void delete(MemberClient api, ObjectPool population, StoredObject object) {
         boolean done = false;
         try {
-            long revision = write(api, object, Requests.delete(object.key(), object.modRevision()));
+            long revision = write(api, object, ApiServerRequests.delete(object.key(), object.modRevision()));
             chronicle.acknowledged(revision, object.key(), ByteString.EMPTY);
             done = true;
         } finally {
             if (!done) {
-                population.giveBack(object.perhaps(StoredObject.DELETION));
+                population.release(object.afterUnknownOutcome(StoredObject.DELETION));
             }
         }
     }
 
-    private long write(Api api, StoredObject object, TxnRequest request) {
+    private long write(MemberClient api, StoredObject object, TxnRequest request) {
         TxnResponse answer = api.kv().txn(request);
         if (!answer.getSucceeded()) {
             alarm.raise(api.name() + " did not write " + object.key() + ", last written at revision "
@@ -65,20 +65,20 @@ final class ObjectRequests {
         return answer.getHeader().getRevision();
     }
 
-    void get(Api api, Population population, StoredObject object) {
+    void get(MemberClient api, ObjectPool population, StoredObject object) {
         StoredObject after = object;
         boolean there = true;
         try {
-            RangeResponse answer = api.kv().range(Requests.get(object.key()));
+            RangeResponse answer = api.kv().range(ApiServerRequests.get(object.key()));
             there = answer.getKvsCount() > 0;
-            boolean right = there ? object.as(answer.getKvs(0)).isPresent() : object.mayBeAbsent();
+            boolean right = there ? object.confirmedBy(answer.getKvs(0)).isPresent() : object.mayBeAbsent();
             if (!right) {
                 alarm.raise(api.name() + " has " + found(answer) + " for " + object);
             }
-            after = there ? object.as(answer.getKvs(0)).orElse(object) : object;
+            after = there ? object.confirmedBy(answer.getKvs(0)).orElse(object) : object;
         } finally {
             if (there) {
-                population.giveBack(after);
+                population.release(after);
             }
         }
     }
@@ -87,15 +87,15 @@ final class ObjectRequests {
      * Lists all objects in pages at one revision, and checks that those not written in the meantime have their known
      * revisions. Returns the number of pages.
      */
-    int list(Api api, Population population) {
+    int list(MemberClient api, ObjectPool population) {
         Map<String, Long> before = population.known();
         Map<String, Long> listed = new HashMap<>();
-        ByteString from = Requests.key(population.prefix());
+        ByteString from = ApiServerRequests.key(population.prefix());
         long revision = 0;
         int pages = 0;
         boolean more = true;
         while (more) {
-            RangeResponse page = api.kv().range(Requests.page(from, population.prefix(), revision, PAGE));
+            RangeResponse page = api.kv().range(ApiServerRequests.page(from, population.prefix(), revision, PAGE));
             List<KeyValue> kvs = page.getKvsList();
             kvs.forEach(kv -> listed.put(kv.getKey().toStringUtf8(), kv.getModRevision()));
             revision = revision == 0 ? page.getHeader().getRevision() : revision;

@@ -24,7 +24,7 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
     }
 
     /** Returns the expected state after a write with an unknown outcome. */
-    StoredObject perhaps(long number) {
+    StoredObject afterUnknownOutcome(long number) {
         return new StoredObject(key, bytes, modRevision, write, List.of(number));
     }
 
@@ -39,7 +39,7 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
     /**
      * Returns the object's state as confirmed by {@code found}, or empty if {@code found} matches no possible state.
      */
-    Optional<StoredObject> as(KeyValue found) {
+    Optional<StoredObject> confirmedBy(KeyValue found) {
         if (found.getModRevision() == modRevision) {
             return found.getValue().equals(value(write)) ? Optional.of(written(modRevision, write)) : Optional.empty();
         }

@@ -23,17 +23,17 @@ public final class Traffic implements AutoCloseable {
     /** The queue limit per member. It holds some seconds of traffic, enough for a leader election. */
     private static final int WAITING_MAX = 200;
 
-    private static final long LOOK_SECONDS = 5;
+    private static final long CHECK_SECONDS = 5;
     private static final long SETTLE_SECONDS_MAX = 120;
     private static final long SILENCE_SECONDS_MAX = 120;
 
-    private final Alarm alarm;
-    private final List<Api> apis;
-    private final Chronicle chronicle;
+    private final AbortSignal alarm;
+    private final List<MemberClient> apis;
+    private final WatchChecker chronicle;
     private final Expiries expiries;
     private final Mix mix;
-    private final List<OpenWatch> watches = new ArrayList<>();
-    private final List<KeptLease> leases = new ArrayList<>();
+    private final List<SoakWatch> watches = new ArrayList<>();
+    private final List<KeepAliveLease> leases = new ArrayList<>();
     /** Has three threads: for dispatching requests, for compactions (which block), and for periodic checks. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(3);
 
@@ -50,31 +50,32 @@ public final class Traffic implements AutoCloseable {
      * @param eventSeconds the TTL of Kubernetes events
      * @param compactionSeconds the interval between compactions
      */
-    public Traffic(List<Api> apis, Alarm alarm, long eventSeconds, long compactionSeconds) {
+    public Traffic(List<MemberClient> apis, AbortSignal alarm, long eventSeconds, long compactionSeconds) {
         this.apis = List.copyOf(apis);
         this.alarm = alarm;
         for (int i = 0; i < apis.size(); i++) {
             workers.add(new ThreadPoolExecutor(
                     WORKERS, WORKERS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), new Skip()));
         }
-        long revision = apis.get(0).kv().range(Requests.get("/")).getHeader().getRevision();
+        long revision =
+                apis.get(0).kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
         this.expiries = new Expiries(alarm, eventSeconds);
-        this.chronicle = new Chronicle(alarm, revision, expiries);
+        this.chronicle = new WatchChecker(alarm, revision, expiries);
         this.mix = new Mix(alarm, chronicle, expiries);
-        for (Api api : apis) {
+        for (MemberClient api : apis) {
             for (String prefix : Mix.WATCHED) {
                 String name = api.name() + "'s watch on " + (prefix.isEmpty() ? "all keys" : prefix);
-                watches.add(new OpenWatch(api, chronicle.reader(name, prefix), alarm));
+                watches.add(new SoakWatch(api, chronicle.reader(name, prefix), alarm));
             }
         }
-        watches.forEach(OpenWatch::look);
+        watches.forEach(SoakWatch::poll);
         for (int i = 0; i < apis.size(); i++) {
-            leases.add(new KeptLease(apis, i, chronicle, alarm));
+            leases.add(new KeepAliveLease(apis, i, chronicle, alarm));
         }
-        timer.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        Compactions compactions = new Compactions(apis, chronicle);
+        timer.scheduleWithFixedDelay(this::periodicCheck, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+        ApiServerCompactor compactions = new ApiServerCompactor(apis, chronicle);
         timer.scheduleWithFixedDelay(
-                () -> ask(apis.get(0), compactions::next), compactionSeconds, compactionSeconds, TimeUnit.SECONDS);
+                () -> send(apis.get(0), compactions::next), compactionSeconds, compactionSeconds, TimeUnit.SECONDS);
     }
 
     /** Starts sending requests at the given rate. */
@@ -87,8 +88,8 @@ public final class Traffic implements AutoCloseable {
                     long next = number.getAndIncrement();
                     long due = start + next * period;
                     int member = member(next);
-                    Api api = apis.get(member);
-                    workers.get(member).execute(() -> ask(api, () -> mix.request(api, next, due)));
+                    MemberClient api = apis.get(member);
+                    workers.get(member).execute(() -> send(api, () -> mix.request(api, next, due)));
                 },
                 0,
                 period,
@@ -100,21 +101,21 @@ public final class Traffic implements AutoCloseable {
         int first = new SplittableRandom(~number).nextInt(apis.size());
         for (int i = 0; i < apis.size(); i++) {
             int member = (first + i) % apis.size();
-            if (!apis.get(member).isAway()) {
+            if (!apis.get(member).isUnavailable()) {
                 return member;
             }
         }
         return first;
     }
 
-    private void ask(Api api, IntSupplier requests) {
+    private void send(MemberClient api, IntSupplier requests) {
         try {
             answered.addAndGet(requests.getAsInt());
             lastAnswerNanos = System.nanoTime();
         } catch (StatusRuntimeException e) {
             refused.incrementAndGet();
-            api.away();
-            if (!Answers.isUnavailable(e.getStatus()) && !alarm.isRaised()) {
+            api.markUnavailable();
+            if (!ExpectedErrors.isUnavailable(e.getStatus()) && !alarm.isRaised()) {
                 alarm.raise("a request was answered with " + Status.fromThrowable(e));
             }
         } catch (RuntimeException e) {
@@ -122,11 +123,11 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    private void look() {
+    private void periodicCheck() {
         try {
-            watches.forEach(OpenWatch::look);
-            leases.forEach(KeptLease::renew);
-            expiries.look();
+            watches.forEach(SoakWatch::poll);
+            leases.forEach(KeepAliveLease::renew);
+            expiries.checkOverdue();
             if (System.nanoTime() - lastAnswerNanos > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS_MAX)) {
                 alarm.raise("no request was answered for " + SILENCE_SECONDS_MAX + " s");
             }
@@ -151,19 +152,19 @@ public final class Traffic implements AutoCloseable {
         }
         long newest = newestRevision();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
-        while (!alarm.isRaised() && !chronicle.behind(newest).isEmpty()) {
+        while (!alarm.isRaised() && !chronicle.laggingWatch(newest).isEmpty()) {
             if (System.nanoTime() > deadline) {
-                alarm.raise("revision " + newest + " is the newest, and " + chronicle.behind(newest));
+                alarm.raise("revision " + newest + " is the newest, and " + chronicle.laggingWatch(newest));
             }
-            watches.forEach(OpenWatch::look);
+            watches.forEach(SoakWatch::poll);
             TimeUnit.MILLISECONDS.sleep(200);
         }
     }
 
     private long newestRevision() {
-        for (Api api : apis) {
+        for (MemberClient api : apis) {
             try {
-                return api.kv().range(Requests.get("/")).getHeader().getRevision();
+                return api.kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
             } catch (StatusRuntimeException e) {
                 continue; // try the next member
             }
@@ -190,8 +191,8 @@ public final class Traffic implements AutoCloseable {
     public void close() {
         timer.shutdownNow();
         workers.forEach(ThreadPoolExecutor::shutdownNow);
-        watches.forEach(OpenWatch::close);
-        apis.forEach(Api::close);
+        watches.forEach(SoakWatch::close);
+        apis.forEach(MemberClient::close);
     }
 
     /** Drops and counts a request if the queue is full, so that requests do not pile up during an outage. */

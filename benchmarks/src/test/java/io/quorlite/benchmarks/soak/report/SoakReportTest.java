@@ -2,12 +2,12 @@ package io.quorlite.benchmarks.soak.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.benchmarks.report.Circumstances;
-import io.quorlite.benchmarks.soak.judge.Judge;
-import io.quorlite.benchmarks.soak.samples.Mark;
+import io.quorlite.benchmarks.report.BenchmarkEnvironment;
+import io.quorlite.benchmarks.soak.judge.LeakDetector;
 import io.quorlite.benchmarks.soak.samples.Quantity;
 import io.quorlite.benchmarks.soak.samples.Recording;
-import io.quorlite.benchmarks.soak.samples.Sample;
+import io.quorlite.benchmarks.soak.samples.Restart;
+import io.quorlite.benchmarks.soak.samples.SoakSample;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,30 +20,30 @@ import org.w3c.dom.Document;
 class SoakReportTest {
     private static final Recording LEAKING = leaking();
     private static final SoakJson.Facts FACTS =
-            new SoakJson.Facts(new Circumstances("soak", "today", 2, "1.0", "17", "no etcd"), 5, 4, 3, 2, null);
+            new SoakJson.Facts(new BenchmarkEnvironment("soak", "today", 2, "1.0", "17", "no etcd"), 5, 4, 3, 2, null);
 
     private static Recording leaking() {
-        List<Sample> samples = new ArrayList<>();
+        List<SoakSample> samples = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {
-            samples.add(new Sample(
+            samples.add(new SoakSample(
                     i * 10,
                     List.of(Map.of(Quantity.THREADS, 40.0), i == 50 ? Map.of() : Map.of(Quantity.THREADS, 40.0 + i)),
                     Map.of(Quantity.CONTROL, 1.5)));
         }
-        return new Recording(List.of("n1", "n2 & <more>"), samples, List.of(new Mark(0, 20, 30, true)));
+        return new Recording(List.of("n1", "n2 & <more>"), samples, List.of(new Restart(0, 20, 30, true)));
     }
 
     @Test
     void runRoundTripsThroughJson() {
         SoakJson.Run run = new SoakJson.Run(FACTS, LEAKING);
-        Verdict verdict = new Verdict(null, Judge.findings(LEAKING));
+        SoakVerdict verdict = new SoakVerdict(null, LeakDetector.findings(LEAKING));
 
         assertThat(SoakJson.read(SoakJson.of(run, verdict))).isEqualTo(run);
     }
 
     @Test
     void verdictNamesGrowingQuantity() {
-        Verdict verdict = new Verdict(null, Judge.findings(LEAKING));
+        SoakVerdict verdict = new SoakVerdict(null, LeakDetector.findings(LEAKING));
 
         assertThat(verdict.passed()).isFalse();
         assertThat(VerdictTable.of(verdict, LEAKING.nodes()))
@@ -53,7 +53,7 @@ class SoakReportTest {
 
     @Test
     void wrongResponseFailsRun() {
-        Verdict verdict = new Verdict("n1 has nothing", List.of());
+        SoakVerdict verdict = new SoakVerdict("n1 has nothing", List.of());
 
         assertThat(verdict.passed()).isFalse();
         assertThat(verdict.word()).isEqualTo("FAILED, an answer was wrong: n1 has nothing");

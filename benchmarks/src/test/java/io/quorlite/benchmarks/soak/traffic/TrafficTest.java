@@ -32,10 +32,10 @@ class TrafficTest {
     @TempDir
     Path directory;
 
-    private final Alarm alarm = new Alarm();
+    private final AbortSignal alarm = new AbortSignal();
     private Datastore store;
     private EtcdServer server;
-    private List<Api> apis;
+    private List<MemberClient> apis;
 
     @BeforeEach
     void start() throws Exception {
@@ -46,11 +46,11 @@ class TrafficTest {
         apis = List.of(api("n1"), api("n2"), api("n3"));
     }
 
-    private Api api(String name) {
+    private MemberClient api(String name) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
-        return new Api(name, channel);
+        return new MemberClient(name, channel);
     }
 
     @AfterEach
@@ -66,7 +66,7 @@ class TrafficTest {
             awaitAnswered(traffic, 2 * PER_SECOND);
             traffic.settle();
 
-            assertThat(alarm.wrong()).isNull();
+            assertThat(alarm.failure()).isNull();
             assertThat(traffic.changes()).isGreaterThan(PER_SECOND);
         }
     }
@@ -84,7 +84,7 @@ class TrafficTest {
                             .build());
 
             assertThat(alarm.await(TimeUnit.SECONDS.toNanos(SECONDS_MAX))).isTrue();
-            assertThat(alarm.wrong()).contains("/registry/leases/kube-node-lease/000001");
+            assertThat(alarm.failure()).contains("/registry/leases/kube-node-lease/000001");
         }
     }
 
@@ -92,7 +92,7 @@ class TrafficTest {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
         while (traffic.answered() < requests) {
             assertThat(System.nanoTime()).as("answered " + traffic.answered()).isLessThan(deadline);
-            assertThat(alarm.wrong()).isNull();
+            assertThat(alarm.failure()).isNull();
             TimeUnit.MILLISECONDS.sleep(10);
         }
     }

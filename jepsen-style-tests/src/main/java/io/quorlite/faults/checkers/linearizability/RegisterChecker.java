@@ -4,13 +4,13 @@ import io.quorlite.faults.checkers.Checker;
 import io.quorlite.faults.checkers.Findings;
 import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.checkers.linearizability.RegisterModel.Output;
-import io.quorlite.faults.history.Compare;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.KeyRange;
 import io.quorlite.faults.history.Operation;
-import io.quorlite.faults.history.Request;
+import io.quorlite.faults.history.RecordedRange;
+import io.quorlite.faults.history.RecordedRequest;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegisterChecker implements Checker {
     private final LinearizabilityChecker checker;
-    private final KeyRange keys;
+    private final RecordedRange keys;
 
     /**
      * Creates a checker.
      *
      * @param keys the keys that are used as registers; other keys are ignored
      */
-    public RegisterChecker(LinearizabilityChecker checker, KeyRange keys) {
+    public RegisterChecker(LinearizabilityChecker checker, RecordedRange keys) {
         this.checker = checker;
         this.keys = keys;
     }
@@ -54,7 +54,7 @@ public final class RegisterChecker implements Checker {
     }
 
     private void add(Operation operation, List<Call<RegisterModel.Input, Output>> calls, Findings unclear) {
-        Request request =
+        RecordedRequest request =
                 operation.request() instanceof WorkloadRequest.InSql sql ? sql.request() : operation.request();
         if (request instanceof StoreRequest.Put put && keys.contains(put.key())) {
             if (put.lease() == 0) {
@@ -116,13 +116,13 @@ public final class RegisterChecker implements Checker {
                 || !txn.failure().stream().allMatch(StoreRequest.Range.class::isInstance)) {
             return null;
         }
-        Compare compare = txn.compares().get(0);
-        boolean ofThatKey = compare.range().equals(KeyRange.single(put.key()))
-                && compare.relation() == Compare.Relation.EQUAL
+        TxnCondition compare = txn.compares().get(0);
+        boolean ofThatKey = compare.range().equals(RecordedRange.single(put.key()))
+                && compare.relation() == TxnCondition.Relation.EQUAL
                 && put.lease() == 0;
-        if (ofThatKey && compare.target() == Compare.Target.VALUE) {
+        if (ofThatKey && compare.target() == TxnCondition.Target.VALUE) {
             return new RegisterModel.Cas(Optional.of(compare.text()), Optional.of(put.value()));
-        } else if (ofThatKey && compare.target() != Compare.Target.LEASE && compare.number() == 0) {
+        } else if (ofThatKey && compare.target() != TxnCondition.Target.LEASE && compare.number() == 0) {
             return new RegisterModel.Cas(Optional.empty(), Optional.of(put.value()));
         }
         return null;

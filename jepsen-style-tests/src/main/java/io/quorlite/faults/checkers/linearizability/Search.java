@@ -28,7 +28,7 @@ final class Search<S, I, O> {
     }
 
     /** The number of search steps between timeout checks. */
-    private static final int STEPS_PER_LOOK = 1024;
+    private static final int STEPS_PER_TIMEOUT_CHECK = 1024;
 
     private final Model<S, I, O> model;
     private final List<Call<I, O>> completed;
@@ -67,7 +67,7 @@ final class Search<S, I, O> {
         @Nullable Entry candidate = head.next;
         int nextUnknown = 0;
         while (doneCount < completed.size()) {
-            if (++steps % STEPS_PER_LOOK == 0 && outOfTime.getAsBoolean()) {
+            if (++steps % STEPS_PER_TIMEOUT_CHECK == 0 && outOfTime.getAsBoolean()) {
                 return Result.OUT_OF_TIME;
             }
             if (candidate != null && !candidate.isEnd) {
@@ -83,7 +83,7 @@ final class Search<S, I, O> {
                 } else if (taken.isEmpty()) {
                     return Result.IMPOSSIBLE;
                 } else {
-                    Taken<S> last = takeBack();
+                    Taken<S> last = backtrack();
                     candidate = last.isUnknown ? firstEnd() : last.entry().next;
                     nextUnknown = last.isUnknown ? last.call + 1 : 0;
                 }
@@ -181,7 +181,7 @@ final class Search<S, I, O> {
                                         without, unknown.get(last.call).input(), null))));
     }
 
-    private Taken<S> takeBack() {
+    private Taken<S> backtrack() {
         Taken<S> last = taken.pop();
         state = last.stateBefore;
         if (last.isUnknown) {

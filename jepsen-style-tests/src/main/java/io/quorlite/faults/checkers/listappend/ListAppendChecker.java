@@ -63,13 +63,13 @@ public final class ListAppendChecker implements Checker {
 
     private static boolean report(ListTxns txns, String name, List<List<Edge>> cycles, Findings findings) {
         for (List<Edge> cycle : cycles) {
-            findings.add(name + ": " + told(cycle, txns));
+            findings.add(name + ": " + format(cycle, txns));
         }
         return !cycles.isEmpty();
     }
 
     /** Formats a cycle, one edge at a time. A path through time nodes is shown as one edge. */
-    private static String told(List<Edge> cycle, ListTxns txns) {
+    private static String format(List<Edge> cycle, ListTxns txns) {
         StringBuilder text = new StringBuilder();
         int count = txns.all().size();
         for (Edge edge : cycle) {

@@ -87,7 +87,7 @@ final class VersionOrders {
                         + "; read by " + txn);
             }
         }
-        checkWhole(txn, key, before);
+        checkIntermediateRead(txn, key, before);
         List<Long> longest = orders.getOrDefault(key, List.of());
         if (!startsWith(longest, read) && !startsWith(read, longest)) {
             findings.add("incompatible order: " + key + " was read as " + read + " by " + txn + ", and as " + longest);
@@ -96,7 +96,7 @@ final class VersionOrders {
         }
     }
 
-    private void checkWhole(ListTxns.Txn txn, String key, List<Long> before) {
+    private void checkIntermediateRead(ListTxns.Txn txn, String key, List<Long> before) {
         if (before.isEmpty()) {
             return;
         }

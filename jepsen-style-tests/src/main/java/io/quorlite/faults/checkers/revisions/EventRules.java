@@ -1,8 +1,8 @@
 package io.quorlite.faults.checkers.revisions;
 
 import io.quorlite.faults.checkers.Findings;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class EventRules {
     private EventRules() {}
 
-    static void check(long revision, List<KeyEvent> events, KeyTree before, Findings findings) {
+    static void check(long revision, List<RecordedEvent> events, KeyTree before, Findings findings) {
         SortedSet<String> keys = new TreeSet<>();
-        for (KeyEvent event : events) {
-            KeyValue old = before.get(event.key());
+        for (RecordedEvent event : events) {
+            RecordedKeyValue old = before.get(event.key());
             if (!keys.add(event.key())) {
                 findings.add("revision " + revision + " changes a key twice: " + event);
             }
@@ -27,7 +27,7 @@ final class EventRules {
         }
     }
 
-    private static boolean follows(KeyValue kv, @Nullable KeyValue old) {
+    private static boolean follows(RecordedKeyValue kv, @Nullable RecordedKeyValue old) {
         return old == null
                 ? kv.createRevision() == kv.modRevision() && kv.version() == 1
                 : kv.createRevision() == old.createRevision() && kv.version() == old.version() + 1;

@@ -1,7 +1,7 @@
 package io.quorlite.faults.checkers.revisions;
 
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ final class KeyTree {
         return size(root);
     }
 
-    @Nullable KeyValue get(String key) {
+    @Nullable RecordedKeyValue get(String key) {
         Node node = root;
         while (node != null) {
             int order = key.compareTo(node.kv.key());
@@ -37,7 +37,7 @@ final class KeyTree {
         return null;
     }
 
-    KeyTree with(KeyValue kv) {
+    KeyTree with(RecordedKeyValue kv) {
         return new KeyTree(put(root, kv));
     }
 
@@ -46,17 +46,17 @@ final class KeyTree {
     }
 
     /** Returns the entries in {@code range}, in key order. */
-    List<KeyValue> in(KeyRange range) {
+    List<RecordedKeyValue> in(RecordedRange range) {
         if (range.isSingle()) {
-            KeyValue kv = get(range.key());
+            RecordedKeyValue kv = get(range.key());
             return kv == null ? List.of() : List.of(kv);
         }
-        List<KeyValue> found = new ArrayList<>();
+        List<RecordedKeyValue> found = new ArrayList<>();
         visit(root, range, found::add);
         return found;
     }
 
-    private static void visit(@Nullable Node node, KeyRange range, Consumer<KeyValue> visitor) {
+    private static void visit(@Nullable Node node, RecordedRange range, Consumer<RecordedKeyValue> visitor) {
         if (node == null) {
             return;
         }
@@ -73,7 +73,7 @@ final class KeyTree {
         }
     }
 
-    private static Node put(@Nullable Node node, KeyValue kv) {
+    private static Node put(@Nullable Node node, RecordedKeyValue kv) {
         if (node == null) {
             return new Node(kv, null, null);
         }
@@ -119,13 +119,13 @@ final class KeyTree {
     }
 
     private static final class Node {
-        final KeyValue kv;
+        final RecordedKeyValue kv;
         final @Nullable Node left;
         final @Nullable Node right;
         final int priority;
         final int size;
 
-        Node(KeyValue kv, @Nullable Node left, @Nullable Node right) {
+        Node(RecordedKeyValue kv, @Nullable Node left, @Nullable Node right) {
             this.kv = kv;
             this.left = left;
             this.right = right;

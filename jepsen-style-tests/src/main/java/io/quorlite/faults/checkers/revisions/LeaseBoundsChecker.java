@@ -37,12 +37,11 @@ public final class LeaseBoundsChecker implements Checker {
     @Override
     public Verdict check(History history) {
         Findings findings = new Findings(name());
-        Replay replay =
-                new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
-        SortedMap<Long, LeaseLife> lives = LeaseLife.in(history);
+        Replay replay = new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
+        SortedMap<Long, LeaseHistory> lives = LeaseHistory.in(history);
         checkEnds(history, replay, lives, findings);
         LeaseDeadline deadline = new LeaseDeadline(history, boundNanos);
-        for (LeaseLife life : lives.values()) {
+        for (LeaseHistory life : lives.values()) {
             long dueNanos = deadline.dueNanos(life);
             checkSightings(life, dueNanos, findings);
             checkKeysGone(history, replay, life, dueNanos, findings);
@@ -53,9 +52,10 @@ public final class LeaseBoundsChecker implements Checker {
         return findings.verdict(lives.size() + " leases, " + replay.leaseEnds().size() + " ends with keys");
     }
 
-    private static void checkEnds(History history, Replay replay, SortedMap<Long, LeaseLife> lives, Findings findings) {
+    private static void checkEnds(
+            History history, Replay replay, SortedMap<Long, LeaseHistory> lives, Findings findings) {
         replay.leaseEnds().forEach((revision, lease) -> {
-            LeaseLife life = lives.get(lease);
+            LeaseHistory life = lives.get(lease);
             int shownAt = replay.log().shownAt(revision);
             String end = "lease " + lease + " ended at revision " + revision;
             if (life == null) {
@@ -74,9 +74,9 @@ public final class LeaseBoundsChecker implements Checker {
         });
     }
 
-    private static void checkSightings(LeaseLife life, long dueNanos, Findings findings) {
-        for (Operation sighting : life.sightings()) {
-            boolean alive = LeaseLife.seconds(sighting) > 0;
+    private static void checkSightings(LeaseHistory life, long dueNanos, Findings findings) {
+        for (Operation sighting : life.observations()) {
+            boolean alive = LeaseHistory.seconds(sighting) > 0;
             if (alive && sighting.callNanos() > dueNanos) {
                 findings.add("lease " + life.id() + " lives " + millis(sighting.callNanos() - dueNanos)
                         + " after it was due: " + sighting);
@@ -92,7 +92,7 @@ public final class LeaseBoundsChecker implements Checker {
 
     /** Checks that the latest revision observed by the lease's deadline has no keys attached to the lease. */
     private static void checkKeysGone(
-            History history, Replay replay, LeaseLife life, long dueNanos, Findings findings) {
+            History history, Replay replay, LeaseHistory life, long dueNanos, Findings findings) {
         if (dueNanos >= history.endNanos()) {
             return; // the deadline is after the end of the run
         }

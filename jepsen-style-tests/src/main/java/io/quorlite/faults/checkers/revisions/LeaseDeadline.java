@@ -60,7 +60,7 @@ final class LeaseDeadline {
      * Returns the time by which the lease and its keys must be gone, or {@code Long.MAX_VALUE} if there is no such
      * bound.
      */
-    long dueNanos(LeaseLife life) {
+    long dueNanos(LeaseHistory life) {
         List<Extension> extensions = new ArrayList<>(disturbances);
         for (Operation renewal : life.renewals()) {
             extensions.add(new Extension(renewal.callNanos(), renewal.returnNanos()));

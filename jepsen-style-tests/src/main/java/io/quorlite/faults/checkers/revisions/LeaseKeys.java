@@ -1,7 +1,7 @@
 package io.quorlite.faults.checkers.revisions;
 
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import java.util.List;
 
 /** Finds the keys attached to a lease. */
@@ -10,9 +10,9 @@ final class LeaseKeys {
 
     /** Returns the keys attached to {@code lease}, in key order. */
     static List<String> attached(KeyTree state, long lease) {
-        return state.in(KeyRange.ALL).stream()
+        return state.in(RecordedRange.ALL).stream()
                 .filter(kv -> kv.lease() == lease)
-                .map(KeyValue::key)
+                .map(RecordedKeyValue::key)
                 .toList();
     }
 }

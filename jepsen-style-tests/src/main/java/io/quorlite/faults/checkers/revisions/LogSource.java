@@ -2,7 +2,7 @@ package io.quorlite.faults.checkers.revisions;
 
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine.WatchHeard.Kind;
-import io.quorlite.faults.history.KeyEvent;
+import io.quorlite.faults.history.RecordedEvent;
 import io.quorlite.faults.history.Watch;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +23,9 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revi
      *
      * @param index the history line that reported the first event
      */
-    record Shown(int index, List<KeyEvent> events) {
-        Shown plus(List<KeyEvent> more) {
-            List<KeyEvent> all = new ArrayList<>(events);
+    record Shown(int index, List<RecordedEvent> events) {
+        Shown plus(List<RecordedEvent> more) {
+            List<RecordedEvent> all = new ArrayList<>(events);
             all.addAll(more);
             return new Shown(index, all);
         }
@@ -50,8 +50,8 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revi
             } else if (message.is(Kind.PROGRESS)) {
                 to = Math.max(to, message.heard().revision());
             }
-            for (KeyEvent event : message.events()) {
-                List<KeyEvent> told = List.of(event.withoutPrevKv());
+            for (RecordedEvent event : message.events()) {
+                List<RecordedEvent> told = List.of(event.withoutPrevKv());
                 revisions.merge(
                         event.revision(), new Shown(message.index(), told), (known, one) -> known.plus(one.events()));
                 to = Math.max(to, event.revision());

@@ -2,8 +2,8 @@ package io.quorlite.faults.checkers.revisions;
 
 import io.quorlite.faults.checkers.Findings;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.KeyEvent;
 import io.quorlite.faults.history.Operation;
+import io.quorlite.faults.history.RecordedEvent;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.List;
@@ -16,16 +16,16 @@ import java.util.NavigableMap;
 final class Replay {
     private final Findings findings;
     private final RevisionLog log;
-    private final RealTime time;
-    private final Compactions compactions;
-    private final Owners owners;
+    private final RevisionTimeline time;
+    private final CompactionBounds compactions;
+    private final RevisionWriters owners;
 
     Replay(History history, Findings findings) {
         this.findings = findings;
         this.log = RevisionLog.of(history, findings);
-        this.time = new RealTime(history);
-        this.compactions = new Compactions(history);
-        this.owners = new Owners(log, time);
+        this.time = new RevisionTimeline(history);
+        this.compactions = new CompactionBounds(history);
+        this.owners = new RevisionWriters(log, time);
         List<Operation> operations = history.storeOperations().toList();
         operations.forEach(this::check);
         owners.assignRest(operations, findings);
@@ -35,11 +35,11 @@ final class Replay {
         return log;
     }
 
-    RealTime time() {
+    RevisionTimeline time() {
         return time;
     }
 
-    Compactions compactions() {
+    CompactionBounds compactions() {
         return compactions;
     }
 
@@ -51,18 +51,18 @@ final class Replay {
     private void check(Operation operation) {
         StoreRequest request = (StoreRequest) operation.request();
         if (operation.isFail()) {
-            checkRefusal(operation, request);
+            checkRejection(operation, request);
         } else if (operation.isOk() && operation.answer().revision() > 0) {
             checkTime(operation, request);
-            checkAnswer(operation, request);
+            checkResponse(operation, request);
         }
     }
 
-    private void checkRefusal(Operation operation, StoreRequest request) {
+    private void checkRejection(Operation operation, StoreRequest request) {
         long named = request instanceof StoreRequest.Compact compact
                 ? compact.revision()
                 : request instanceof StoreRequest.Range range ? range.revision() : 0;
-        if (named > 0 && !compactions.mayRefuse(operation, named, time.floor(operation))) {
+        if (named > 0 && !compactions.mayReject(operation, named, time.floor(operation))) {
             findings.add("refused though it was not due: " + operation);
         }
     }
@@ -76,7 +76,7 @@ final class Replay {
         }
     }
 
-    private void checkAnswer(Operation operation, StoreRequest request) {
+    private void checkResponse(Operation operation, StoreRequest request) {
         long revision = operation.answer().revision();
         if (!log.knows(revision)) {
             findings.undecided("revision " + revision + " is beyond " + log.knownTo()
@@ -133,8 +133,8 @@ final class Replay {
         }
     }
 
-    private void checkWrite(Operation operation, long revision, List<KeyEvent> effect) {
-        if (!Owners.told(effect).equals(log.events(revision))) {
+    private void checkWrite(Operation operation, long revision, List<RecordedEvent> effect) {
+        if (!RevisionWriters.withoutPrevKvs(effect).equals(log.events(revision))) {
             findings.add("acknowledged write is not in the log (lost): revision " + revision + " is "
                     + log.events(revision) + ": " + operation);
             return;

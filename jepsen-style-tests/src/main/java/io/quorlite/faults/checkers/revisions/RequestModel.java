@@ -1,10 +1,10 @@
 package io.quorlite.faults.checkers.revisions;
 
-import io.quorlite.faults.history.Compare;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -20,11 +20,11 @@ final class RequestModel {
      * @param events the changes in order; empty if the request wrote nothing
      * @param response the response, with the new revision after a write and the previous revision otherwise
      */
-    record Effect(List<KeyEvent> events, Response response) {}
+    record Effect(List<RecordedEvent> events, Response response) {}
 
     private final long revisionBefore;
     private final LongFunction<KeyTree> states;
-    private final List<KeyEvent> events = new ArrayList<>();
+    private final List<RecordedEvent> events = new ArrayList<>();
     private KeyTree state;
 
     private RequestModel(long revisionBefore, LongFunction<KeyTree> states) {
@@ -72,16 +72,16 @@ final class RequestModel {
      * Returns whether the comparison holds for every key in its range. For an empty range, numbers compare as zero and
      * a value comparison fails.
      */
-    private boolean holds(Compare compare) {
-        List<KeyValue> kvs = state.in(compare.range());
+    private boolean holds(TxnCondition compare) {
+        List<RecordedKeyValue> kvs = state.in(compare.range());
         if (kvs.isEmpty()) {
-            return compare.target() != Compare.Target.VALUE
-                    && holds(compare, new KeyValue(compare.range().key(), "", 0, 0, 0, 0));
+            return compare.target() != TxnCondition.Target.VALUE
+                    && holds(compare, new RecordedKeyValue(compare.range().key(), "", 0, 0, 0, 0));
         }
         return kvs.stream().allMatch(kv -> holds(compare, kv));
     }
 
-    private static boolean holds(Compare compare, KeyValue kv) {
+    private static boolean holds(TxnCondition compare, RecordedKeyValue kv) {
         int sign = switch (compare.target()) {
             case VERSION -> Long.compare(kv.version(), compare.number());
             case CREATE -> Long.compare(kv.createRevision(), compare.number());
@@ -110,9 +110,9 @@ final class RequestModel {
     }
 
     private Response put(StoreRequest.Put put) {
-        KeyValue before = state.get(put.key());
+        RecordedKeyValue before = state.get(put.key());
         long revision = revisionBefore + 1;
-        KeyValue kv = new KeyValue(
+        RecordedKeyValue kv = new RecordedKeyValue(
                 put.key(),
                 put.value(),
                 before == null ? revision : before.createRevision(),
@@ -120,23 +120,23 @@ final class RequestModel {
                 before == null ? 1 : before.version() + 1,
                 put.lease());
         state = state.with(kv);
-        events.add(KeyEvent.put(kv, before));
+        events.add(RecordedEvent.put(kv, before));
         return new Response.PutResult(0, put.prevKv() ? before : null);
     }
 
     private Response range(StoreRequest.Range range) {
         KeyTree tree = range.revision() > 0 ? states.apply(range.revision()) : state;
-        List<KeyValue> all = tree.in(range.range());
+        List<RecordedKeyValue> all = tree.in(range.range());
         boolean more = !range.countOnly() && range.limit() > 0 && all.size() > range.limit();
-        List<KeyValue> shown = range.countOnly() ? List.of() : more ? all.subList(0, (int) range.limit()) : all;
+        List<RecordedKeyValue> shown = range.countOnly() ? List.of() : more ? all.subList(0, (int) range.limit()) : all;
         return new Response.RangeResult(0, shown, all.size(), more);
     }
 
     private Response delete(StoreRequest.DeleteRange delete) {
-        List<KeyValue> gone = state.in(delete.range());
-        for (KeyValue kv : gone) {
+        List<RecordedKeyValue> gone = state.in(delete.range());
+        for (RecordedKeyValue kv : gone) {
             state = state.without(kv.key());
-            events.add(KeyEvent.delete(kv.key(), revisionBefore + 1, kv));
+            events.add(RecordedEvent.delete(kv.key(), revisionBefore + 1, kv));
         }
         return new Response.DeleteResult(0, gone.size(), delete.prevKv() ? gone : List.of());
     }

@@ -6,9 +6,9 @@ import io.quorlite.faults.checkers.Verdict;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine.WatchHeard.Kind;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyValue;
 import io.quorlite.faults.history.Operation;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.Watch;
@@ -57,8 +57,8 @@ public final class RestoreChecker implements Checker {
 
     private static final class Epochs {
         private final Findings findings;
-        private final RealTime time;
-        private final Compactions compactions;
+        private final RevisionTimeline time;
+        private final CompactionBounds compactions;
         /** The restores, by the first revision of their epoch. */
         private final NavigableMap<Long, Operation> restores = new TreeMap<>();
         /** The imports, by the first revision of their epoch. */
@@ -70,8 +70,8 @@ public final class RestoreChecker implements Checker {
 
         Epochs(History history, Findings findings) {
             this.findings = findings;
-            this.time = new RealTime(history);
-            this.compactions = new Compactions(history);
+            this.time = new RevisionTimeline(history);
+            this.compactions = new CompactionBounds(history);
             for (Operation operation : history.operations()) {
                 if (operation.request() instanceof WorkloadRequest.Restore restore) {
                     restores.put(restore.revision(), operation);
@@ -123,7 +123,7 @@ public final class RestoreChecker implements Checker {
                 if (epochOf(at) != epochOf(revision)) {
                     findings.add("read a revision from before a restore: " + brief(operation));
                 }
-                List<KeyValue> kvs = ((Response.RangeResult) operation.answer()).kvs();
+                List<RecordedKeyValue> kvs = ((Response.RangeResult) operation.answer()).kvs();
                 checkWritten(operation, at, kvs);
                 checkData(operation, at, kvs, range.revision() == 0 && !range.serializable());
             }
@@ -133,16 +133,16 @@ public final class RestoreChecker implements Checker {
             if (operation.request() instanceof StoreRequest.Range range && range.revision() > 0) {
                 boolean replaced = operation.failedWith(Failure.Kind.COMPACTED)
                         && range.revision() < lastEpoch(restore -> restore.callIndex() < operation.returnIndex());
-                if (!replaced && !compactions.mayRefuse(operation, range.revision(), floor)) {
+                if (!replaced && !compactions.mayReject(operation, range.revision(), floor)) {
                     findings.add("rejected a revision that exists: " + operation);
                 }
             }
         }
 
-        private void checkWritten(Operation read, long at, List<KeyValue> kvs) {
+        private void checkWritten(Operation read, long at, List<RecordedKeyValue> kvs) {
             Set<String> missing = new TreeSet<>(
                     acknowledged.subMap(epochOf(at), true, at, true).values());
-            for (KeyValue kv : kvs) {
+            for (RecordedKeyValue kv : kvs) {
                 missing.remove(kv.key());
                 if (kv.key().startsWith(WRITTEN)
                         && (kv.modRevision() <= epochOf(at) || kv.modRevision() > at || !wasWritten(kv))) {
@@ -155,7 +155,7 @@ public final class RestoreChecker implements Checker {
             }
         }
 
-        private boolean wasWritten(KeyValue kv) {
+        private boolean wasWritten(RecordedKeyValue kv) {
             Operation put = puts.get(kv.key());
             return put != null
                     && kv.version() == 1
@@ -167,7 +167,7 @@ public final class RestoreChecker implements Checker {
          *
          * @param current whether the read must see everything that completed before it
          */
-        private void checkData(Operation read, long at, List<KeyValue> kvs, boolean current) {
+        private void checkData(Operation read, long at, List<RecordedKeyValue> kvs, boolean current) {
             Operation restore = restores.get(epochOf(at));
             if (restore == null) {
                 return;
@@ -199,7 +199,7 @@ public final class RestoreChecker implements Checker {
                     checkSkipped(watch, next, message.heard().revision() + 1);
                     next = message.heard().revision() + 1;
                 }
-                for (KeyEvent event : message.events()) {
+                for (RecordedEvent event : message.events()) {
                     boolean written = event.key().startsWith(WRITTEN);
                     if (event.revision() < next && (written || event.revision() != lastEvent)) {
                         findings.add(watch + " repeated or reordered " + event);

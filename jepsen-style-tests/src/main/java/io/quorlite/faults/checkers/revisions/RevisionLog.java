@@ -2,7 +2,7 @@ package io.quorlite.faults.checkers.revisions;
 
 import io.quorlite.faults.checkers.Findings;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.KeyEvent;
+import io.quorlite.faults.history.RecordedEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -17,13 +17,13 @@ final class RevisionLog {
     static final long FIRST = 1;
 
     /** The events without previous values, indexed by {@code revision - FIRST}. */
-    private final List<List<KeyEvent>> events;
+    private final List<List<RecordedEvent>> events;
     /** The key space at each revision, indexed by {@code revision - FIRST}. */
     private final List<KeyTree> states;
     /** The history line that first reported each revision, indexed by {@code revision - FIRST}. */
     private final List<Integer> shown;
 
-    private RevisionLog(List<List<KeyEvent>> events, List<KeyTree> states, List<Integer> shown) {
+    private RevisionLog(List<List<RecordedEvent>> events, List<KeyTree> states, List<Integer> shown) {
         this.events = events;
         this.states = states;
         this.shown = shown;
@@ -33,7 +33,7 @@ final class RevisionLog {
     static RevisionLog of(History history, Findings findings) {
         List<LogSource> sources = LogSource.in(history);
         NavigableMap<Long, LogSource.Shown> merged = merged(sources, findings);
-        List<List<KeyEvent>> events = new ArrayList<>(List.of(List.of()));
+        List<List<RecordedEvent>> events = new ArrayList<>(List.of(List.of()));
         List<KeyTree> states = new ArrayList<>(List.of(KeyTree.EMPTY));
         List<Integer> shown = new ArrayList<>(List.of(0));
         long known = sources.stream()
@@ -65,7 +65,7 @@ final class RevisionLog {
         return revision >= FIRST && revision <= knownTo();
     }
 
-    List<KeyEvent> events(long revision) {
+    List<RecordedEvent> events(long revision) {
         return events.get(Math.toIntExact(revision - FIRST));
     }
 
@@ -113,9 +113,9 @@ final class RevisionLog {
                         () -> findings.undecided("no watch on everything covers revision " + revision));
     }
 
-    private static KeyTree after(KeyTree before, List<KeyEvent> events) {
+    private static KeyTree after(KeyTree before, List<RecordedEvent> events) {
         KeyTree state = before;
-        for (KeyEvent event : events) {
+        for (RecordedEvent event : events) {
             state = event.isDelete() ? state.without(event.key()) : state.with(event.kv());
         }
         return state;

@@ -21,11 +21,11 @@ public final class WatchRulesChecker implements Checker {
     @Override
     public Verdict check(History history) {
         Findings findings = new Findings(name());
-        Replay replay =
-                new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
+        Replay replay = new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
         long completeTo = Math.min(replay.log().knownTo(), settledRevision(history, replay.time()));
         for (Watch watch : history.watches()) {
-            new WatchRules(watch, replay.log(), replay.compactions(), findings).check(watch.isOpen() ? completeTo : 0);
+            new SingleWatchRules(watch, replay.log(), replay.compactions(), findings)
+                    .check(watch.isOpen() ? completeTo : 0);
         }
         if (history.watches().stream().allMatch(watch -> watch.events().isEmpty())) {
             findings.undecided("no watch told of any event");
@@ -38,7 +38,7 @@ public final class WatchRulesChecker implements Checker {
      * Returns the last revision observed before the final reads, or 0 if the run never settled. Later revisions are
      * excluded: a lease may still expire after the run has stopped waiting for the watches.
      */
-    private static long settledRevision(History history, RealTime time) {
+    private static long settledRevision(History history, RevisionTimeline time) {
         int settled = phaseBefore(history, history.lines().size(), HistoryLine.Phase.SETTLED);
         if (settled < 0) {
             return 0;

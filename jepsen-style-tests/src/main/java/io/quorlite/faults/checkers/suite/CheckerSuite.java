@@ -17,7 +17,7 @@ import io.quorlite.faults.checkers.workloads.LogScan;
 import io.quorlite.faults.checkers.workloads.MutualExclusionChecker;
 import io.quorlite.faults.checkers.workloads.SetChecker;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.KeyRange;
+import io.quorlite.faults.history.RecordedRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class CheckerSuite {
     /** The keys that the register workload uses. */
-    public static final KeyRange REGISTERS = KeyRange.prefix("register/");
+    public static final RecordedRange REGISTERS = RecordedRange.prefix("register/");
 
     /**
      * The run's parameters that the checkers need.

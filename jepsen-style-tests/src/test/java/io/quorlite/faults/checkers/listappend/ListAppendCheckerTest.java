@@ -5,11 +5,11 @@ import static io.quorlite.faults.history.ListStep.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.ListStep;
-import io.quorlite.faults.history.Outcome;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.WorkloadRequest.ListTxn;
 import io.quorlite.faults.simulation.SimulatedLists;
@@ -50,7 +50,7 @@ class ListAppendCheckerTest {
 
     @Test
     void detectsG1aAbortedRead() {
-        end(Outcome.FAIL, append("x", 1));
+        end(CallOutcome.FAIL, append("x", 1));
         txn(read("x", list(1)));
 
         assertAnomaly("G1a");
@@ -203,7 +203,7 @@ class ListAppendCheckerTest {
         return lines.stream()
                 .filter(HistoryLine.Completed.class::isInstance)
                 .map(HistoryLine.Completed.class::cast)
-                .filter(line -> line.outcome() == Outcome.OK)
+                .filter(line -> line.outcome() == CallOutcome.OK)
                 .flatMap(line -> steps(line).stream())
                 .filter(ListStep::isAppend)
                 .skip(20)
@@ -215,7 +215,7 @@ class ListAppendCheckerTest {
     /** Removes an element from every read. */
     private static List<HistoryLine> changed(List<HistoryLine> lines, long lost) {
         return lines.stream()
-                .map(line -> line instanceof HistoryLine.Completed end && end.outcome() == Outcome.OK
+                .map(line -> line instanceof HistoryLine.Completed end && end.outcome() == CallOutcome.OK
                         ? withSteps(
                                 end,
                                 steps(end).stream()
@@ -235,7 +235,7 @@ class ListAppendCheckerTest {
 
     private static HistoryLine withSteps(HistoryLine.Completed line, List<ListStep> steps) {
         return new HistoryLine.Completed(
-                line.nanos(), line.process(), Outcome.OK, new Response.ListTxnResult(steps), null);
+                line.nanos(), line.process(), CallOutcome.OK, new Response.ListTxnResult(steps), null);
     }
 
     private static List<ListStep> steps(HistoryLine.Completed line) {
@@ -252,17 +252,17 @@ class ListAppendCheckerTest {
 
     /** Adds a transaction that is concurrent with all others. */
     private void txn(ListStep... steps) {
-        end(Outcome.OK, steps);
+        end(CallOutcome.OK, steps);
     }
 
     /** Adds a transaction that completes before the next one begins. */
     private void sequential(ListStep... steps) {
         int at = begins.size();
-        end(Outcome.OK, steps);
+        end(CallOutcome.OK, steps);
         begins.add(at + 1, ends.remove(ends.size() - 1));
     }
 
-    private void end(Outcome outcome, ListStep... steps) {
+    private void end(CallOutcome outcome, ListStep... steps) {
         int process = (int)
                 begins.stream().filter(HistoryLine.Invoked.class::isInstance).count();
         List<ListStep> asked = Arrays.stream(steps)
@@ -273,8 +273,8 @@ class ListAppendCheckerTest {
                 0,
                 process,
                 outcome,
-                outcome == Outcome.OK ? new Response.ListTxnResult(List.of(steps)) : null,
-                outcome == Outcome.OK ? null : new Failure(Failure.Kind.REFUSED, "")));
+                outcome == CallOutcome.OK ? new Response.ListTxnResult(List.of(steps)) : null,
+                outcome == CallOutcome.OK ? null : new Failure(Failure.Kind.REFUSED, "")));
     }
 
     private List<HistoryLine> lines() {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
-import io.quorlite.faults.history.HistoryReader;
+import io.quorlite.faults.history.HistoryFileReader;
 import io.quorlite.testing.SingleJdk;
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -24,7 +24,7 @@ class LateLeaseTest {
         try (InputStream packed =
                         Objects.requireNonNull(LateLeaseTest.class.getResourceAsStream("lease-ends-late.jsonl.gz"));
                 BufferedReader lines = new BufferedReader(new InputStreamReader(new GZIPInputStream(packed), UTF_8))) {
-            Verdict verdict = new WatchRulesChecker().check(HistoryReader.read(lines));
+            Verdict verdict = new WatchRulesChecker().check(HistoryFileReader.read(lines));
 
             assertThat(verdict.kind()).as(verdict.toString()).isEqualTo(Verdict.Kind.VALID);
         }

@@ -3,13 +3,13 @@ package io.quorlite.faults.checkers.revisions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
+import io.quorlite.faults.history.CallOutcome;
 import io.quorlite.faults.history.Failure;
 import io.quorlite.faults.history.History;
 import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.HistoryLine.WatchHeard;
-import io.quorlite.faults.history.KeyEvent;
-import io.quorlite.faults.history.KeyValue;
-import io.quorlite.faults.history.Outcome;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
 import io.quorlite.faults.history.WatchSpec;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Uses a lease with a TTL of 2 s and one key, and a tolerance of 1 s. Times are in milliseconds. */
 @SingleJdk
 class LeaseBoundsCheckerTest {
-    private static final KeyValue KV = new KeyValue("k", "v", 2, 2, 1, 7);
+    private static final RecordedKeyValue KV = new RecordedKeyValue("k", "v", 2, 2, 1, 7);
 
     private final List<HistoryLine> lines = new ArrayList<>();
     private int processes;
@@ -167,7 +167,7 @@ class LeaseBoundsCheckerTest {
         lines.add(new WatchHeard(nanos(millis), 0, WatchHeard.Kind.CREATED, 1, 0, false, List.of()));
         call(millis, new StoreRequest.LeaseGrant(7, 2), new Response.LeaseResult(1, 7, 2));
         call(millis, new StoreRequest.Put("k", "v", 7, false), new Response.PutResult(2, null));
-        lines.add(heard(millis, KeyEvent.put(KV, null)));
+        lines.add(heard(millis, RecordedEvent.put(KV, null)));
     }
 
     private void keepAlive(long millis, boolean known, long ttlSeconds) {
@@ -175,7 +175,7 @@ class LeaseBoundsCheckerTest {
     }
 
     private void deleted(long millis) {
-        lines.add(heard(millis, KeyEvent.delete("k", 3, KV)));
+        lines.add(heard(millis, RecordedEvent.delete("k", 3, KV)));
     }
 
     private void end(long millis) {
@@ -188,12 +188,12 @@ class LeaseBoundsCheckerTest {
         lines.add(new HistoryLine.Completed(
                 nanos(millis),
                 process,
-                response == null ? Outcome.INFO : Outcome.OK,
+                response == null ? CallOutcome.INFO : CallOutcome.OK,
                 response,
                 response == null ? new Failure(Failure.Kind.NO_ANSWER, "") : null));
     }
 
-    private static WatchHeard heard(long millis, KeyEvent event) {
+    private static WatchHeard heard(long millis, RecordedEvent event) {
         return new WatchHeard(nanos(millis), 0, WatchHeard.Kind.EVENTS, event.revision(), 0, false, List.of(event));
     }
 

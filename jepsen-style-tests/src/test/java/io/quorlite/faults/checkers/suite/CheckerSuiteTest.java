@@ -3,12 +3,12 @@ package io.quorlite.faults.checkers.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.checkers.Verdict;
-import io.quorlite.faults.history.Compare;
 import io.quorlite.faults.history.History;
-import io.quorlite.faults.history.KeyRange;
-import io.quorlite.faults.history.KeyValue;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.Response;
 import io.quorlite.faults.history.StoreRequest;
+import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WorkloadRequest;
 import io.quorlite.faults.simulation.Script;
 import io.quorlite.faults.simulation.SimulatedRun;
@@ -48,9 +48,9 @@ class CheckerSuiteTest {
     @Test
     void checkerThatThrowsIsInconclusive() {
         Script script = new Script();
-        script.call(new StoreRequest.Range(KeyRange.ALL), new Response.Done()); // the wrong response type
+        script.call(new StoreRequest.Range(RecordedRange.ALL), new Response.Done()); // the wrong response type
         script.call(new StoreRequest.Put("register/a", "1"), new Response.PutResult(2, null));
-        script.call(new StoreRequest.Range(KeyRange.single("register/a")), new Response.Done());
+        script.call(new StoreRequest.Range(RecordedRange.single("register/a")), new Response.Done());
 
         List<Verdict> verdicts = CheckerSuite.of(Workload.REGISTER, SETTINGS).check(script.history());
 
@@ -72,10 +72,10 @@ class CheckerSuiteTest {
     void checksRegistersByValueIgnoringRevisions() {
         Script script = new Script();
         StoreRequest cas = new StoreRequest.Txn(
-                List.of(Compare.value("register/a", "1")),
+                List.of(TxnCondition.value("register/a", "1")),
                 List.of(new StoreRequest.Put("register/a", "2")),
-                List.of(new StoreRequest.Range(KeyRange.single("register/a"))));
-        StoreRequest read = new StoreRequest.Range(KeyRange.single("register/a"));
+                List.of(new StoreRequest.Range(RecordedRange.single("register/a"))));
+        StoreRequest read = new StoreRequest.Range(RecordedRange.single("register/a"));
         script.call(new StoreRequest.Put("register/a", "1"), new Response.PutResult(2, null));
         script.call(cas, new Response.TxnResult(3, true, List.of(new Response.PutResult(0, null))));
         script.call(read, found("2"));
@@ -88,7 +88,7 @@ class CheckerSuiteTest {
     @Test
     void checksSqlRegistersLikeKeyRegisters() {
         Script script = new Script();
-        WorkloadRequest read = new WorkloadRequest.InSql(new StoreRequest.Range(KeyRange.single("register/a")));
+        WorkloadRequest read = new WorkloadRequest.InSql(new StoreRequest.Range(RecordedRange.single("register/a")));
         script.call(
                 new WorkloadRequest.InSql(new StoreRequest.Put("register/a", "1")), new Response.PutResult(0, null));
         script.call(read, found("1"));
@@ -102,13 +102,13 @@ class CheckerSuiteTest {
     void registerCheckIsInconclusiveAfterRangeDelete() {
         Script script = new Script();
         script.call(new StoreRequest.Put("register/a", "1"), new Response.PutResult(2, null));
-        script.call(new StoreRequest.DeleteRange(KeyRange.ALL, false), new Response.DeleteResult(3, 1, List.of()));
+        script.call(new StoreRequest.DeleteRange(RecordedRange.ALL, false), new Response.DeleteResult(3, 1, List.of()));
 
         assertThat(linearizability(script)).isEqualTo(Verdict.Kind.UNKNOWN);
     }
 
     private static Response found(String value) {
-        return new Response.RangeResult(3, List.of(new KeyValue("register/a", value, 2, 3, 2, 0)), 1, false);
+        return new Response.RangeResult(3, List.of(new RecordedKeyValue("register/a", value, 2, 3, 2, 0)), 1, false);
     }
 
     private static Verdict.Kind linearizability(Script script) {

@@ -1,0 +1,45 @@
+package io.quorlite.benchmarks.rows;
+
+import io.quorlite.benchmarks.load.LoadResult;
+
+/**
+ * The result of one repetition on one kind of server. Values that were not measured are {@link Double#NaN}.
+ *
+ * @param value the main result, in the row's unit
+ * @param cpuMicros the servers' CPU time per item
+ * @param peakMegabytes the peak resident memory during the repetition, summed over all members
+ */
+public record Repetition(
+        double value, double p50Millis, double p99Millis, double cpuMicros, double peakMegabytes, long errors) {
+    static final double BYTES_PER_MEGABYTE = 1 << 20;
+
+    static Repetition of(LoadResult seen, long cpuMicros, long peakBytes) {
+        return new Repetition(
+                seen.value(),
+                seen.latency().getValueAtPercentile(50) / 1e3,
+                seen.latency().getValueAtPercentile(99) / 1e3,
+                cpuMicros / (double) Math.max(1, seen.items()),
+                peakBytes / BYTES_PER_MEGABYTE,
+                seen.errors());
+    }
+
+    /** Creates a sample whose main result is {@code value} instead of operations per second. */
+    static Repetition of(double value, LoadResult seen, long cpuMicros, long peakBytes) {
+        return of(seen.with(value, seen.operations()), cpuMicros, peakBytes);
+    }
+
+    /** Creates a sample without the servers' CPU time and memory. */
+    public static Repetition of(LoadResult seen) {
+        return new Repetition(
+                seen.value(),
+                seen.latency().getValueAtPercentile(50) / 1e3,
+                seen.latency().getValueAtPercentile(99) / 1e3,
+                Double.NaN,
+                Double.NaN,
+                seen.errors());
+    }
+
+    static Repetition of(double value) {
+        return new Repetition(value, Double.NaN, Double.NaN, Double.NaN, Double.NaN, 0);
+    }
+}

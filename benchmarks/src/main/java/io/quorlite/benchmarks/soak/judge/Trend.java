@@ -1,0 +1,92 @@
+package io.quorlite.benchmarks.soak.judge;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * The trend of a series, given by its level in each third of its time span. A leak grows from the first third to the
+ * second and again to the last. A single step grows only once, and a series that levels off does not grow the second
+ * time.
+ *
+ * @param noise the standard deviation of short windows' levels from the trend
+ * @param hours the time span evaluated
+ */
+public record Trend(double first, double middle, double last, double noise, double hours) {
+    /**
+     * The number of windows. Each third has an odd number of them, so that its median is an actual window's level and
+     * lies on one side of a step.
+     */
+    private static final int WINDOWS = 15;
+
+    private static final int SAMPLES_MIN = 2 * WINDOWS;
+
+    /**
+     * The quantile that approximates the level after a compaction, for a series that rises and falls with compactions.
+     */
+    private static final double FLOOR = 0.1;
+
+    /**
+     * Converts the median absolute deviation of consecutive differences to the standard deviation of normally
+     * distributed values.
+     */
+    private static final double DEVIATION = 1.4826 / Math.sqrt(2);
+
+    /** The multiple of the noise that a rise must exceed to count. */
+    private static final double NOISE_FACTOR = 3;
+
+    /**
+     * Returns the trend of a series that fluctuates around a level: each third is the median of its windows' medians.
+     * Empty if there are too few values.
+     */
+    static Optional<Trend> ofLevels(Series series) {
+        if (series.size() < SAMPLES_MIN) {
+            return Optional.empty();
+        }
+        double[] windows = series.split(WINDOWS, 0.5);
+        double[] thirds = IntStream.range(0, 3)
+                .mapToDouble(third -> Series.quantile(
+                        Arrays.copyOfRange(windows, third * WINDOWS / 3, (third + 1) * WINDOWS / 3), 0.5))
+                .toArray();
+        return of(thirds, noise(windows), series.hours());
+    }
+
+    /**
+     * Returns the trend of a sawtooth series, such as a file size between compactions: each third is represented by its
+     * low points. Empty if there are too few values.
+     */
+    static Optional<Trend> ofFloors(Series series) {
+        return series.size() < SAMPLES_MIN ? Optional.empty() : of(series.split(3, FLOOR), 0, series.hours());
+    }
+
+    private static Optional<Trend> of(double[] thirds, double noise, double hours) {
+        IntPredicate isThere = i -> Double.isFinite(thirds[i]);
+        return IntStream.range(0, 3).allMatch(isThere)
+                ? Optional.of(new Trend(thirds[0], thirds[1], thirds[2], noise, hours))
+                : Optional.empty();
+    }
+
+    private static double noise(double[] windows) {
+        double[] steps = IntStream.range(1, windows.length)
+                .mapToDouble(i -> windows[i] - windows[i - 1])
+                .toArray();
+        double trend = Series.quantile(steps, 0.5);
+        double[] off = Arrays.stream(steps).map(step -> Math.abs(step - trend)).toArray();
+        return DEVIATION * Series.quantile(off, 0.5);
+    }
+
+    /**
+     * Returns whether the series grows in both steps by more than the allowance and the noise.
+     *
+     * @param allowance the permitted growth from one third to the next
+     */
+    public boolean keepsGrowing(double allowance) {
+        double limit = Math.max(allowance, NOISE_FACTOR * noise);
+        return middle - first > limit && last - middle > limit;
+    }
+
+    public double perHour() {
+        return (last - first) / (hours * 2 / 3);
+    }
+}

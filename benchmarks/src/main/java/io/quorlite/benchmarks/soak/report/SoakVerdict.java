@@ -1,0 +1,37 @@
+package io.quorlite.benchmarks.soak.report;
+
+import io.quorlite.benchmarks.soak.judge.LeakFinding;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The overall result of a soak run.
+ *
+ * @param wrong a description of the wrong response that ended the run; null if all were correct
+ */
+public record SoakVerdict(@Nullable String wrong, List<LeakFinding> findings) {
+    public boolean passed() {
+        return wrong == null && isJudged() && findings.stream().noneMatch(LeakFinding::rises);
+    }
+
+    /** Returns whether the run was long enough to evaluate at least one quantity. */
+    boolean isJudged() {
+        return findings.stream().anyMatch(finding -> finding.rise().isPresent());
+    }
+
+    String word() {
+        if (wrong != null) {
+            return "FAILED, an answer was wrong: " + wrong;
+        }
+        if (!isJudged()) {
+            return "FAILED: too short to judge";
+        }
+        List<String> rising = findings.stream()
+                .filter(LeakFinding::rises)
+                .map(finding -> finding.quantity().title() + " of " + finding.node())
+                .toList();
+        return rising.isEmpty()
+                ? "PASSED: nothing goes on rising, and every answer was right"
+                : "FAILED, rising on and on: " + String.join(", ", rising);
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorlite.benchmarks.soak.traffic;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.quorlite.etcd.proto.rpc.CompactionRequest;
+import io.quorlite.etcd.proto.rpc.Compare;
+import io.quorlite.etcd.proto.rpc.PutRequest;
+import io.quorlite.etcd.proto.rpc.RequestOp;
+import io.quorlite.etcd.proto.rpc.TxnRequest;
+import io.quorlite.etcd.proto.rpc.TxnResponse;
+import java.util.List;
+
+/**
+ * Compacts as kube-apiserver does. The version of {@code compact_rev_key} serves as a logical clock, and the server
+ * that advances it compacts up to the revision of the previous cycle. Not thread-safe.
+ */
+final class ApiServerCompactor {
+    private static final String KEY = "compact_rev_key";
+
+    private final List<MemberClient> apis;
+    private final WatchChecker chronicle;
+    private int turn;
+    private long version;
+    private long revisionBefore;
+    private long compacted;
+
+    ApiServerCompactor(List<MemberClient> apis, WatchChecker chronicle) {
+        this.apis = apis;
+        this.chronicle = chronicle;
+    }
+
+    /** Runs one compaction cycle and returns the number of requests made. */
+    int next() {
+        turn++;
+        TxnResponse answer = moveClock();
+        version = answer.getSucceeded()
+                ? version + 1
+                : answer.getResponses(0).getResponseRange().getKvs(0).getVersion();
+        // Do not compact past the slowest watch: a restarted member may lag by more than one cycle, and its watches
+        // must be able to resume.
+        long revision = Math.min(revisionBefore, chronicle.reportedByAll());
+        revisionBefore = answer.getHeader().getRevision();
+        if (revision <= compacted) {
+            return 1;
+        }
+        var unused = api().kv()
+                .compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        compacted = revision;
+        return 2;
+    }
+
+    /** Advances the clock key through the first member that responds, as if each member had its own API server. */
+    private TxnResponse moveClock() {
+        TxnRequest request = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(ApiServerRequests.key(KEY))
+                        .setTarget(Compare.CompareTarget.VERSION)
+                        .setVersion(version))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(ApiServerRequests.key(KEY))
+                                .setValue(ByteString.copyFromUtf8(Long.toString(revisionBefore)))))
+                .addFailure(RequestOp.newBuilder().setRequestRange(ApiServerRequests.get(KEY)))
+                .build();
+        for (int others = apis.size() - 1; ; others--) {
+            try {
+                return api().kv().txn(request);
+            } catch (StatusRuntimeException e) {
+                if (others == 0 || !ExpectedErrors.isUnavailable(e.getStatus())) {
+                    throw e;
+                }
+                turn++;
+            }
+        }
+    }
+
+    private MemberClient api() {
+        return apis.get(turn % apis.size());
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorlite.benchmarks.soak.traffic;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pool of all objects of one kind. A thread that takes an object has exclusive use of it until it gives it back. An
+ * object whose last write had an unknown outcome is withheld until that write can no longer take effect. Thread-safe.
+ */
+final class ObjectPool {
+    /** How long an object is withheld after an unknown outcome; longer than any request can be in flight. */
+    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3 * MemberClient.CALL_SECONDS);
+
+    private record Resting(StoredObject object, long untilNanos) {}
+
+    private final String prefix;
+    private final Deque<StoredObject> idle = new ArrayDeque<>();
+    private final Deque<Resting> resting = new ArrayDeque<>();
+
+    ObjectPool(String prefix) {
+        this.prefix = prefix;
+    }
+
+    String prefix() {
+        return prefix;
+    }
+
+    /**
+     * Takes an object whose withholding has ended, otherwise the least recently used one. Returns null if none is
+     * available.
+     */
+    synchronized @Nullable StoredObject take() {
+        Resting rested = resting.peek();
+        if (rested != null && rested.untilNanos - System.nanoTime() < 0) {
+            resting.remove();
+            return rested.object;
+        }
+        return idle.poll();
+    }
+
+    synchronized void release(StoredObject object) {
+        if (object.isCertain()) {
+            idle.add(object);
+        } else {
+            resting.add(new Resting(object, System.nanoTime() + REST_NANOS));
+        }
+    }
+
+    synchronized int size() {
+        return idle.size() + resting.size();
+    }
+
+    /** Returns the mod revision of each idle object whose state is known, by key. */
+    synchronized Map<String, Long> known() {
+        Map<String, Long> revisions = new HashMap<>();
+        idle.forEach(object -> revisions.put(object.key(), object.modRevision()));
+        return revisions;
+    }
+}

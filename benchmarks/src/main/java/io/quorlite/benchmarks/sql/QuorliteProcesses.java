@@ -1,0 +1,62 @@
+package io.quorlite.benchmarks.sql;
+
+import io.quorlite.benchmarks.load.LeaderFinder;
+import io.quorlite.benchmarks.servers.ServerGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+
+/** A Quorlite cluster of separate processes, with clients that connect over the network. */
+final class QuorliteProcesses implements RunningDatabase {
+    private static final long LEADER_SECONDS_MAX = 60;
+
+    private final ServerGroup group;
+    private final LeaderFinder leadership;
+
+    QuorliteProcesses(Path launcher, Path directory, int nodes) throws IOException {
+        this.group = new ServerGroup(ServerGroup.Kind.QUORLITE, launcher, directory, nodes, List.of());
+        group.start();
+        this.leadership = new LeaderFinder(group.clientPorts());
+    }
+
+    List<Integer> ports() {
+        return group.clientPorts();
+    }
+
+    @Override
+    public SystemUnderTest contestant() {
+        return SystemUnderTest.OURS;
+    }
+
+    @Override
+    public BenchmarkConnection open(ClientPlacement place, int client) throws SQLException, InterruptedException {
+        int member = switch (place) {
+            case LEADER -> leader();
+            case FOLLOWER -> leader() + 1;
+            case ALL, STALE -> client;
+        };
+        return open(member, place == ClientPlacement.STALE ? "?readLevel=stale" : "");
+    }
+
+    private int leader() throws InterruptedException {
+        return leadership.await(LEADER_SECONDS_MAX);
+    }
+
+    /**
+     * Connects to one member.
+     *
+     * @param member the 0-based index, taken modulo the number of members
+     */
+    BenchmarkConnection open(int member, String options) throws SQLException {
+        String url = "jdbc:quorlite://127.0.0.1:" + ports().get(member % ports().size()) + "/" + NAME + options;
+        return new JdbcClient(DriverManager.getConnection(url));
+    }
+
+    @Override
+    public void close() {
+        leadership.close();
+        group.close();
+    }
+}

@@ -1,0 +1,18 @@
+package io.quorlite.benchmarks.sql;
+
+/** A running database under test that clients can connect to. */
+interface RunningDatabase extends AutoCloseable {
+    String NAME = "bench";
+
+    SystemUnderTest contestant();
+
+    /**
+     * Opens a client connection.
+     *
+     * @param client the client's 0-based index
+     */
+    BenchmarkConnection open(ClientPlacement place, int client) throws Exception;
+
+    @Override
+    void close();
+}

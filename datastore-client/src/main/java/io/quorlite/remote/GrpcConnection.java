@@ -1,0 +1,69 @@
+package io.quorlite.remote;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.UnixDomainSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC connection to a member's client port, used by one session. It connects on the first call.
+ *
+ * @param loop the connection's own event loop; null if it uses gRPC's shared one
+ */
+record GrpcConnection(ManagedChannel channel, @Nullable EventLoopGroup loop) implements AutoCloseable {
+    /**
+     * The keepalive interval. A member that vanishes during a statement is detected after this time plus the ping
+     * timeout.
+     */
+    private static final long PING_SECONDS = 20;
+
+    private static final long PING_TIMEOUT_SECONDS = 10;
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+    /**
+     * Creates a TCP connection.
+     *
+     * @param tls the TLS context; null for plaintext
+     */
+    static GrpcConnection open(HostAndPort address, @Nullable SslContext tls, int timeoutMillis) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port())
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return new GrpcConnection(build(tls == null ? builder.usePlaintext() : builder.sslContext(tls)), null);
+    }
+
+    static GrpcConnection open(UnixDomainSocketAddress address) {
+        @SuppressWarnings("deprecation") // its replacement changed twice within Netty 4.x
+        EventLoopGroup loop = new EpollEventLoopGroup(1, new DefaultThreadFactory("sql-client", true));
+        return new GrpcConnection(
+                build(NettyChannelBuilder.forAddress(
+                                new DomainSocketAddress(address.getPath().toFile()))
+                        .channelType(EpollDomainSocketChannel.class)
+                        .eventLoopGroup(loop)
+                        .usePlaintext()),
+                loop);
+    }
+
+    private static ManagedChannel build(NettyChannelBuilder builder) {
+        return builder.directExecutor()
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
+                .build();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdown();
+        if (loop != null) {
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+}

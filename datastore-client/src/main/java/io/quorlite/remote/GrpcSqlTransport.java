@@ -1,0 +1,145 @@
+package io.quorlite.remote;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.quorlite.jdbc.remote.SqlTransport;
+import io.quorlite.jdbc.remote.SqlTransportException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The transport of one session: a gRPC stream on its own connection. Thread-safe. */
+final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implements SqlTransport {
+    /**
+     * The interval at which the client polls for the result of a slow statement. Polling also keeps the connection from
+     * appearing idle.
+     */
+    private static final int WAIT_MILLIS = 20_000;
+
+    /** The size of the parts of a split message, which every server accepts. */
+    private static final int PART_BYTES = 1 << 20;
+
+    private final String address;
+    private final GrpcConnection connection;
+    private final ClientCall<SessionFrame, SessionFrame> call;
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final Map<Integer, CompletableFuture<byte[]>> pending = new HashMap<>(); // also guards the fields below
+    private int lastRequestNumber;
+    private @Nullable String closeReason;
+
+    /**
+     * Creates the transport without starting its stream.
+     *
+     * @param connection closed when the stream closes
+     */
+    GrpcSqlTransport(String address, GrpcConnection connection) {
+        this.address = address;
+        this.connection = connection;
+        this.call = connection.channel().newCall(SessionFrame.CONVERSE, CallOptions.DEFAULT);
+    }
+
+    /**
+     * Starts the stream. The future completes when the server accepts the client, or fails with a
+     * {@link StatusException}.
+     */
+    CompletableFuture<Void> begin(Metadata headers) {
+        call.start(this, headers);
+        call.request(1);
+        return begun;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+        begun.complete(null);
+    }
+
+    @Override
+    public void onMessage(SessionFrame reply) {
+        CompletableFuture<byte[]> asked;
+        synchronized (pending) {
+            asked = pending.remove(reply.number());
+        }
+        call.request(1);
+        if (asked != null) {
+            asked.complete(reply.message());
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        String why = "the connection to " + address + " was closed: " + ConnectErrors.errorText(status);
+        List<CompletableFuture<byte[]>> lost;
+        synchronized (pending) {
+            closeReason = why;
+            lost = List.copyOf(pending.values());
+            pending.clear();
+        }
+        begun.completeExceptionally(new StatusException(status));
+        lost.forEach(asked -> asked.completeExceptionally(new SqlTransportException(true, why)));
+        connection.close();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> send(byte[] message) {
+        synchronized (pending) {
+            if (closeReason != null) {
+                return CompletableFuture.failedFuture(new SqlTransportException(false, closeReason));
+            }
+            CompletableFuture<byte[]> reply = new CompletableFuture<>();
+            lastRequestNumber = lastRequestNumber + 1 & Integer.MAX_VALUE;
+            pending.put(lastRequestNumber, reply);
+            int from = 0;
+            for (; message.length - from > PART_BYTES; from += PART_BYTES) {
+                call.sendMessage(new SessionFrame(
+                        lastRequestNumber, true, Arrays.copyOfRange(message, from, from + PART_BYTES)));
+            }
+            call.sendMessage(new SessionFrame(
+                    lastRequestNumber, false, from == 0 ? message : Arrays.copyOfRange(message, from, message.length)));
+            return reply;
+        }
+    }
+
+    @Override
+    public int retryMillis() {
+        return 0;
+    }
+
+    @Override
+    public int waitMillis() {
+        return WAIT_MILLIS;
+    }
+
+    @Override
+    public int messageBytesMax() {
+        return SessionFrame.MESSAGE_BYTES_MAX;
+    }
+
+    @Override
+    public boolean isClosed() {
+        synchronized (pending) {
+            return closeReason != null;
+        }
+    }
+
+    /** Cancels a stream that the server has not accepted. */
+    void cancel() {
+        call.cancel("the server did not accept the session", null);
+    }
+
+    /** Half-closes the stream. The connection is closed after the server has closed its side. */
+    @Override
+    public void close() {
+        synchronized (pending) {
+            if (closeReason == null) {
+                closeReason = "the session is closed";
+                call.halfClose();
+            }
+        }
+    }
+}

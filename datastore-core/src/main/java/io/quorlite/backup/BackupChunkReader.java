@@ -1,0 +1,61 @@
+package io.quorlite.backup;
+
+import io.quorlite.mvcc.Bytes;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+
+/**
+ * Reads a backup's database in chunks. The last chunk is returned only if the SHA-256 of all chunks matches, which
+ * detects changes to the file since it was verified. Not thread-safe.
+ */
+public final class BackupChunkReader implements Closeable {
+    private final InputStream in;
+    private final String sha256;
+    private final int chunkBytes;
+    private final MessageDigest digest = ChecksumTrailer.sha256();
+    private long left;
+
+    /**
+     * Opens a backup for reading.
+     *
+     * @param bytes the size from {@link BackupFile#facts}
+     * @param sha256 the hash from {@link BackupFile#verify}
+     */
+    public BackupChunkReader(Path file, long bytes, String sha256, int chunkBytes) throws IOException {
+        this.in = new BufferedInputStream(Files.newInputStream(file));
+        this.sha256 = sha256;
+        this.chunkBytes = chunkBytes;
+        this.left = bytes;
+    }
+
+    public boolean hasNext() {
+        return left > 0;
+    }
+
+    /**
+     * Returns the next chunk.
+     *
+     * @throws DamagedBackupException if the file has changed since it was verified
+     */
+    public Bytes next() throws IOException {
+        byte[] piece = in.readNBytes((int) Math.min(chunkBytes, left));
+        digest.update(piece);
+        left -= piece.length;
+        boolean ended = piece.length == 0;
+        if (ended || left == 0 && !HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
+            throw new DamagedBackupException("the backup file changed while it was being read");
+        }
+        return Bytes.wrap(piece);
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

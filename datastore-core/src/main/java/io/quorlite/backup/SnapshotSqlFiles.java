@@ -1,0 +1,154 @@
+package io.quorlite.backup;
+
+import io.quorlite.bundle.Bundle;
+import io.quorlite.bundle.BundleWriter;
+import io.quorlite.history.StoreFile;
+import io.quorlite.sql.SqlFile;
+import io.quorlite.sqlite.DatabaseCopies;
+import io.quorlite.sqlite.DatabaseFiles;
+import io.quorlite.sqlite.Throttle;
+import io.quorlite.system.DatabaseBackup;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The SQL databases of a member's snapshot, one file each, while they are being added to a backup. */
+final class SnapshotSqlFiles implements Closeable {
+    private final SortedMap<Long, String> names;
+    private final SortedMap<Long, Path> files = new TreeMap<>();
+    private final List<String> leftOut = new ArrayList<>();
+    private final boolean temporary;
+
+    /**
+     * @param temporary whether the files are temporary, so that {@link #close} deletes them
+     */
+    private SnapshotSqlFiles(Path copy, boolean temporary) {
+        this.temporary = temporary;
+        names = DatabaseBackup.names(StoreFile.records(copy));
+        names.keySet().forEach(id -> files.put(id, DatabaseFiles.sibling(copy, ".sql-" + Long.toHexString(id))));
+    }
+
+    /**
+     * Extracts the SQL databases appended to the snapshot {@code copy}, and truncates that file to the key-value store.
+     */
+    static SnapshotSqlFiles of(Path copy, Throttle pace) throws IOException {
+        SnapshotSqlFiles databases = new SnapshotSqlFiles(copy, true);
+        boolean whole = false;
+        try {
+            if (!databases.files.isEmpty()) {
+                Bundle bundle = Bundle.read(copy, DatabaseCopies.length(copy), Files.size(copy));
+                for (long id : List.copyOf(databases.files.keySet())) {
+                    if (!bundle.names().contains(Long.toHexString(id))) {
+                        databases.leaveOut(id);
+                    }
+                }
+                bundle.unpack(copy, id -> databases.file(Long.parseUnsignedLong(id, 16)), pace::step);
+            }
+            whole = true;
+            return databases;
+        } finally {
+            if (!whole) {
+                databases.close();
+            }
+        }
+    }
+
+    /**
+     * Uses the SQL database files in {@code directory}. They are not deleted, so an interrupted backup can be retried.
+     * If the directory does not exist, the databases that the snapshot lists do not belong to it and are ignored. A
+     * database that had commits but has no file was lost, and is left out.
+     */
+    static SnapshotSqlFiles in(Path directory, Path copy) throws IOException {
+        SnapshotSqlFiles databases = new SnapshotSqlFiles(copy, false);
+        if (!Files.isDirectory(directory)) {
+            databases.names.clear();
+            databases.files.clear();
+            return databases;
+        }
+        databases.files.replaceAll((id, beside) -> DatabaseFiles.sqlFile(directory, id));
+        SortedMap<Long, Long> rounds = DatabaseBackup.commitGroupCounts(StoreFile.records(copy));
+        for (Map.Entry<Long, Path> each : Map.copyOf(databases.files).entrySet()) {
+            if (Files.exists(each.getValue())) {
+                continue;
+            }
+            if (rounds.getOrDefault(each.getKey(), 0L) > 0) {
+                databases.leaveOut(each.getKey());
+            } else {
+                SqlFile.create(each.getValue());
+            }
+        }
+        return databases;
+    }
+
+    private Path file(long id) {
+        Path file = files.get(id);
+        if (file == null) {
+            throw new IllegalStateException(
+                    "the snapshot contains SQL database " + id + ", which its system records do not list");
+        }
+        return file;
+    }
+
+    private void leaveOut(long id) {
+        files.remove(id);
+        String name = names.remove(id);
+        if (name != null) {
+            leftOut.add(name);
+        }
+    }
+
+    Collection<String> names() {
+        return names.values();
+    }
+
+    /** Returns the names of the databases that the snapshot lists but does not contain. */
+    Collection<String> leftOut() {
+        return leftOut;
+    }
+
+    /**
+     * Detaches each database from its cluster's Raft log. Returns the number of commit groups that each has applied, by
+     * database ID.
+     */
+    SortedMap<Long, Long> detach() throws IOException {
+        TreeMap<Long, Long> rounds = new TreeMap<>();
+        for (Map.Entry<Long, Path> each : files.entrySet()) {
+            rounds.put(each.getKey(), SqlFile.detach(each.getValue()));
+        }
+        return rounds;
+    }
+
+    void appendTo(Path backup, Throttle pace) throws IOException {
+        if (files.isEmpty()) {
+            return;
+        }
+        try (BundleWriter writer = new BundleWriter(backup)) {
+            for (Map.Entry<Long, Path> each : files.entrySet()) {
+                try (InputStream content = Files.newInputStream(each.getValue())) {
+                    writer.add(Long.toHexString(each.getKey()), content, pace::step);
+                }
+                if (temporary) {
+                    Files.delete(each.getValue()); // the next database may need the disk space
+                }
+            }
+            writer.finish();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (temporary) {
+            for (Path file : files.values()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorlite.command;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A commit group: transactions of one SQL database that the leader ran in sequence and that are committed together. It
+ * identifies the state on which it was built, and is a no-op on any other state.
+ *
+ * @param database the id of the database
+ * @param sequence the previous commit group's sequence number plus one
+ * @param baseHash the running hash of all statement results before this group
+ * @param resultHash the running hash including this group's results
+ * @param alone whether the group is a single transaction whose commit can fail, because constraints are checked at
+ *     commit
+ * @param withoutKeys whether foreign key checks and actions are disabled for the group
+ * @param timeMillis the leader's clock when the group began
+ */
+public record CommitGroup(
+        long database,
+        long sequence,
+        long baseHash,
+        long resultHash,
+        boolean alone,
+        boolean withoutKeys,
+        long timeMillis,
+        List<SqlTransaction> transactions)
+        implements Command {
+    public CommitGroup {
+        transactions = List.copyOf(transactions);
+    }
+
+    /**
+     * Returns the commit group in a command from a log entry of {@code term}, or null if the command is not a commit
+     * group or is bound to another term.
+     */
+    public static @Nullable CommitGroup in(Command command, long term) {
+        Command free = command instanceof InTerm bound && bound.term() == term ? bound.command() : command;
+        return free instanceof CommitGroup round ? round : null;
+    }
+
+    /**
+     * Returns whether {@code other} is this commit group, for example as read back from the log. The transactions'
+     * random seeds distinguish groups that are otherwise equal.
+     */
+    public boolean isSame(CommitGroup other) {
+        return sequence == other.sequence
+                && baseHash == other.baseHash
+                && resultHash == other.resultHash
+                && seeds().equals(other.seeds());
+    }
+
+    private List<Long> seeds() {
+        return transactions.stream().map(SqlTransaction::seed).toList();
+    }
+}

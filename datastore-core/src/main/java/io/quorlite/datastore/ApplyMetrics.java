@@ -1,0 +1,87 @@
+package io.quorlite.datastore;
+
+import io.quorlite.counts.Histogram;
+import io.quorlite.statemachine.Outcome;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Metrics about applying committed entries on this member. Written by the apply thread, readable from any thread. */
+final class ApplyMetrics {
+    /** The duration above which an apply counts as slow; the same threshold as in etcd. */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long COMMIT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int COMMIT_BOUNDS = 14;
+
+    private final OperationMetrics operations;
+    private final Histogram commits = Histogram.doubling(COMMIT_NANOS_MIN, COMMIT_BOUNDS);
+    private final LongAdder slow = new LongAdder();
+    private final LongAdder leasesGranted = new LongAdder();
+    private final LongAdder leasesRevoked = new LongAdder();
+    private final LongAdder leaderChanges = new LongAdder();
+    private long leaderId; // used only by the apply thread
+    private volatile boolean installing;
+
+    ApplyMetrics(OperationMetrics operations) {
+        this.operations = operations;
+    }
+
+    void applied(Outcome outcome) {
+        if (outcome instanceof Outcome.Written written) {
+            operations.add(written.result());
+        } else if (outcome instanceof Outcome.LeaseGranted) {
+            leasesGranted.increment();
+        } else if (outcome instanceof Outcome.LeaseRevoked revoked) {
+            leasesRevoked.increment();
+            operations.addRevocation(revoked.events().size());
+        }
+    }
+
+    void committed(long nanos) {
+        commits.add(nanos);
+    }
+
+    void batchTook(long nanos) {
+        if (nanos > SLOW_NANOS) {
+            slow.increment();
+        }
+    }
+
+    /**
+     * @param newLeaderId the new leader's member id, or 0 if there is no leader
+     */
+    void leaderChanged(long newLeaderId) {
+        if (newLeaderId != 0 && newLeaderId != leaderId) {
+            leaderChanges.increment();
+        }
+        leaderId = newLeaderId;
+    }
+
+    void installing(boolean now) {
+        installing = now;
+    }
+
+    Histogram commits() {
+        return commits;
+    }
+
+    long slow() {
+        return slow.sum();
+    }
+
+    long leasesGranted() {
+        return leasesGranted.sum();
+    }
+
+    long leasesRevoked() {
+        return leasesRevoked.sum();
+    }
+
+    long leaderChanges() {
+        return leaderChanges.sum();
+    }
+
+    boolean isInstalling() {
+        return installing;
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorlite.datastore;
+
+import io.quorlite.auth.AuthException;
+import io.quorlite.auth.AuthState;
+import io.quorlite.auth.Caller;
+import io.quorlite.command.Command;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.statemachine.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Proposes clients' commands, wrapped with the caller's identity if authorization needs it. Until then the log contains
+ * no identities, because they would stop version 0.1 members. Thread-safe; does not block.
+ */
+final class AuthenticatedProposer {
+    private final Proposer proposer;
+    private final Supplier<AuthState> auth;
+    private final ClusterVersion version;
+
+    /**
+     * @param auth supplies the users and roles as applied on this member
+     */
+    AuthenticatedProposer(Proposer proposer, Supplier<AuthState> auth, ClusterVersion version) {
+        this.proposer = proposer;
+        this.auth = auth;
+        this.version = version;
+    }
+
+    CompletableFuture<Outcome> propose(Caller caller, Command command) {
+        boolean matters = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
+        if (matters && caller instanceof Caller.Nobody) {
+            return CompletableFuture.failedFuture(new AuthException(
+                    AuthException.Kind.USER_NAME_EMPTY,
+                    "authentication is enabled, and the caller is not authenticated"));
+        }
+        if (matters) {
+            return proposer.proposeForClient(new Command.Authenticated(caller, command));
+        }
+        CompletableFuture<Outcome> proposed = proposer.proposeForClient(command);
+        return caller instanceof Caller.Nobody
+                ? proposed
+                : proposed.thenCompose(outcome -> outcome instanceof Outcome.Denied
+                        // Authentication was enabled before this member knew. The command had no effect, so retry it
+                        // with the caller.
+                        ? proposer.proposeForClient(new Command.Authenticated(caller, command))
+                        : CompletableFuture.completedFuture(outcome));
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorlite.datastore;
+
+import io.quorlite.command.CommitGroup;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.sql.CommitGroupLog;
+import io.quorlite.statemachine.Outcome;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Proposes the commit groups of SQL databases to the Raft log. Thread-safe. */
+final class CommitGroupProposer implements CommitGroupLog {
+    /** The delay before a duplicate proposal is retried after an overload or timeout. */
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final Proposer proposer;
+    private final Executor threads;
+    private final ScheduledExecutorService timer;
+
+    /**
+     * @param threads runs the rollback of failed commit groups, which is too slow for the Raft and timer threads that
+     *     complete proposals
+     * @param timer schedules retries
+     */
+    CommitGroupProposer(Proposer proposer, Executor threads, ScheduledExecutorService timer) {
+        this.proposer = proposer;
+        this.threads = threads;
+        this.timer = timer;
+    }
+
+    @Override
+    public void propose(CommitGroup round, long term, Runnable lost) {
+        var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {
+            if (failure != null && ExceptionMapper.of(failure).kind().isOutcomeUnknown()) {
+                proposeAgain(round, term);
+            } else if (failure != null || outcome instanceof Outcome.WrongTerm) {
+                notifyLost(lost);
+            }
+        });
+    }
+
+    private void notifyLost(Runnable lost) {
+        try {
+            threads.execute(lost);
+        } catch (RejectedExecutionException e) {
+            lost.run(); // otherwise the database would stay blocked for writes
+        }
+    }
+
+    /**
+     * Proposes a duplicate of a commit group whose outcome is unknown, because the database accepts no writes until the
+     * outcome is known. If both entries commit, the second is a no-op. A failure of the duplicate says nothing about
+     * the original.
+     */
+    private void proposeAgain(CommitGroup round, long term) {
+        var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {
+            Kind refused = failure == null ? null : ExceptionMapper.of(failure).kind();
+            if (refused != null && refused.isOutcomeUnknown()) {
+                proposeAgain(round, term);
+            } else if (refused == Kind.OVERLOADED || refused == Kind.TIMEOUT) {
+                proposeLater(round, term);
+            }
+        });
+    }
+
+    private void proposeLater(CommitGroup round, long term) {
+        var unused = timer.schedule(() -> proposeAgain(round, term), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorlite.datastore;
+
+import io.quorlite.sqlite.CorruptDatabaseException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks corrupt rows in a single-node cluster, where only a backup can repair them. Reads of those rows fail; all
+ * other rows are still served, because each row has its own checksum. Thread-safe.
+ */
+final class CorruptRows {
+    private static final Logger log = LoggerFactory.getLogger(CorruptRows.class);
+
+    private final String name;
+    private volatile String last = "";
+
+    CorruptRows(String name) {
+        this.name = name;
+    }
+
+    /**
+     * Records the corruption and returns whether the member may keep running. Returns false if SQLite itself reports
+     * the file as corrupt, because a write could make that worse.
+     */
+    boolean isTolerable(CorruptDatabaseException damage) {
+        if (damage.getCause() != null) {
+            return false;
+        }
+        String found = String.valueOf(damage.getMessage());
+        if (!found.equals(last)) {
+            last = found;
+            log.error(
+                    "{}: {}. Reads of the corrupt data fail; all other data is still served. To recover it,"
+                            + " restore a backup: node-agent restore FILE",
+                    name,
+                    found);
+        }
+        return true;
+    }
+
+    boolean any() {
+        return !last.isEmpty();
+    }
+
+    /** Clears the recorded corruption after the database was replaced. */
+    void replaced() {
+        last = "";
+    }
+}

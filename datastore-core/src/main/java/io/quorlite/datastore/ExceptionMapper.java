@@ -1,0 +1,139 @@
+package io.quorlite.datastore;
+
+import io.quorlite.auth.AuthException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.mvcc.InvalidRequestException;
+import io.quorlite.mvcc.MvccException;
+import io.quorlite.mvcc.ResultMemory;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.sqlite.CorruptDatabaseException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Maps the exceptions of internal layers to the public {@link DatastoreException}. Pure. */
+final class ExceptionMapper {
+    private ExceptionMapper() {}
+
+    /** Maps the failure of a read, or of a proposal that definitely never entered a Raft log. */
+    static DatastoreException ofReplication(ReplicationException e) {
+        Kind kind = switch (e.kind()) {
+            case NO_LEADER, NOT_LEADER -> Kind.NO_LEADER;
+            case LEADER_CHANGED -> Kind.LEADER_CHANGED;
+            case OVERLOADED -> Kind.OVERLOADED;
+            case TIMEOUT -> Kind.TIMEOUT;
+            case TOO_LARGE -> Kind.REQUEST_TOO_LARGE;
+            case MEMBERSHIP -> Kind.MEMBERSHIP;
+            case STOPPED -> Kind.STOPPED;
+        };
+        return new DatastoreException(kind, message(e));
+    }
+
+    static DatastoreException ofMvcc(MvccException e) {
+        Kind kind = switch (e.kind()) {
+            case COMPACTED -> Kind.COMPACTED;
+            case FUTURE_REVISION -> Kind.FUTURE_REVISION;
+            case KEY_NOT_FOUND -> Kind.KEY_NOT_FOUND;
+            case LEASE_NOT_FOUND -> Kind.LEASE_NOT_FOUND;
+            case LEASE_EXISTS -> Kind.LEASE_EXISTS;
+        };
+        return new DatastoreException(kind, message(e));
+    }
+
+    static DatastoreException ofRequest(InvalidRequestException e) {
+        Kind kind = switch (e.kind()) {
+            case EMPTY_KEY -> Kind.EMPTY_KEY;
+            case TOO_MANY_OPERATIONS -> Kind.TOO_MANY_OPERATIONS;
+            case DUPLICATE_KEY -> Kind.DUPLICATE_KEY;
+            case VALUE_PROVIDED -> Kind.VALUE_PROVIDED;
+            case LEASE_PROVIDED -> Kind.LEASE_PROVIDED;
+            case INVALID_SORT -> Kind.INVALID_SORT;
+            case KEY_NOT_FOUND -> Kind.KEY_NOT_FOUND;
+        };
+        return new DatastoreException(kind, message(e));
+    }
+
+    /**
+     * Maps any internal failure. Unexpected exceptions become {@code STOPPED}; they were already logged where they
+     * occurred.
+     */
+    static DatastoreException of(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        if (cause instanceof DatastoreException e) {
+            return e;
+        }
+        if (cause instanceof MvccException e) {
+            return ofMvcc(e);
+        }
+        if (cause instanceof InvalidRequestException e) {
+            return ofRequest(e);
+        }
+        if (cause instanceof ReplicationException e) {
+            return ofReplication(e);
+        }
+        if (cause instanceof CorruptDatabaseException e) {
+            return new DatastoreException(Kind.CORRUPT, message(e));
+        }
+        return new DatastoreException(Kind.STOPPED, "the store failed: " + cause);
+    }
+
+    /** Maps a failure like {@link #of}, but returns an {@link AuthException} unchanged. */
+    static RuntimeException ofAuthorized(Throwable failure) {
+        return unwrap(failure) instanceof AuthException denied ? denied : of(failure);
+    }
+
+    /** Returns a future that mirrors {@code future}, with failures mapped by {@link #ofAuthorized} and not wrapped. */
+    static <T> CompletableFuture<T> translated(CompletableFuture<T> future) {
+        CompletableFuture<T> translated = new CompletableFuture<>();
+        future.whenComplete((value, failure) -> {
+            if (failure == null) {
+                translated.complete(value);
+            } else {
+                translated.completeExceptionally(ofAuthorized(failure));
+            }
+        });
+        return translated;
+    }
+
+    /** Maps the unexpected exception of a read. If the member keeps serving, the error says so. */
+    static DatastoreException ofRead(Throwable failure) {
+        DatastoreException mapped = of(failure);
+        return Integrity.isInconclusive(failure)
+                ? DatastoreException.askAnother(
+                        mapped.kind(),
+                        "the read failed (" + message(failure)
+                                + "), and this member is checking its data; retry on another member")
+                : mapped;
+    }
+
+    /** Maps the exception of a request whose result did not fit in memory, and that has changed nothing. */
+    static DatastoreException ofResult(ResultMemory.ExceededException e) {
+        return e.isAlone()
+                ? DatastoreException.resultTooLarge(
+                        Kind.REQUEST_TOO_LARGE,
+                        "the request reads more than the limit of " + e.limitBytes()
+                                + " bytes, and has changed nothing;"
+                                + " read fewer keys at a time, or give the member a larger heap")
+                : DatastoreException.resultTooLarge(
+                        Kind.OVERLOADED,
+                        "other requests are using the " + e.limitBytes()
+                                + " bytes of memory for results; this request has changed nothing: retry, or read fewer"
+                                + " keys at a time");
+    }
+
+    static DatastoreException stopped() {
+        return new DatastoreException(Kind.STOPPED, "the store is closed");
+    }
+
+    /** Returns the cause inside any {@code CompletionException} or {@code ExecutionException} wrappers. */
+    static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return wrapped && cause != null ? unwrap(cause) : failure;
+    }
+
+    private static String message(Throwable e) {
+        String message = e.getMessage();
+        return message == null ? e.getClass().getSimpleName() : message;
+    }
+}

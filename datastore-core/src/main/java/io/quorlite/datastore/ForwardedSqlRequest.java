@@ -1,0 +1,37 @@
+package io.quorlite.datastore;
+
+import java.nio.ByteBuffer;
+
+/**
+ * An SQL client's message that a member forwards to the leader, and its wire format (big-endian).
+ *
+ * <pre>
+ * request   version:1 = 4 | member id:8 | a message of {@link io.quorlite.jdbc.remote}
+ * response  the reply to that message
+ * </pre>
+ */
+@SuppressWarnings("ArrayRecordComponent") // ownership is transferred; never compared
+record ForwardedSqlRequest(long memberId, byte[] message) {
+    private static final byte VERSION = 4; // 1 is a LeaseRequest, 2 a MembershipRequest, 3 a HashRequest
+    private static final int HEAD_BYTES = 1 + Long.BYTES;
+
+    byte[] encode() {
+        return ByteBuffer.allocate(HEAD_BYTES + message.length)
+                .put(VERSION)
+                .putLong(memberId)
+                .put(message)
+                .array();
+    }
+
+    static boolean matches(byte[] question) {
+        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    }
+
+    static ForwardedSqlRequest decode(byte[] question) {
+        ByteBuffer source = ByteBuffer.wrap(question, 1, question.length - 1);
+        long memberId = source.getLong();
+        byte[] message = new byte[source.remaining()];
+        source.get(message);
+        return new ForwardedSqlRequest(memberId, message);
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorlite.datastore;
+
+import io.quorlite.integrity.HashVerdict;
+import io.quorlite.integrity.Hashes;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The request in which a member sends its data hashes to the leader for comparison, and its wire format (big-endian).
+ *
+ * <pre>
+ * request   version:1 = 3 | member id:8 | {@link Hashes}
+ * response  1   not the leader, retry
+ *           2 | {@link HashVerdict} on the leader's data:1 | requester diverged:1 | ids of members with identical data:8
+ * each
+ * </pre>
+ */
+record HashRequest(long memberId, Hashes hashes) {
+    private static final byte VERSION = 3; // 1 is a LeaseRequest, 2 a MembershipRequest
+    private static final int HEAD_BYTES = 1 + Long.BYTES;
+    private static final byte NOT_LEADING = 1;
+    private static final byte JUDGED = 2;
+
+    /**
+     * The leader's response.
+     *
+     * @param outvoted whether the requester has definitely diverged
+     * @param same the members whose entire data is identical, provided that they include all voters; otherwise empty
+     */
+    record Response(HashVerdict leader, boolean outvoted, Set<Long> same) {
+        static final Response NONE = new Response(HashVerdict.UNKNOWN, false, Set.of());
+        private static final int LEAST_BYTES = 3;
+
+        byte[] encode() {
+            ByteBuffer answer = ByteBuffer.allocate(LEAST_BYTES + same.size() * Long.BYTES)
+                    .put(JUDGED)
+                    .put((byte) leader.ordinal())
+                    .put((byte) (outvoted ? 1 : 0));
+            same.forEach(answer::putLong);
+            return answer.array();
+        }
+
+        /** Decodes a response. An unrecognized response, for example from a later version, decodes as no verdict. */
+        static Response decode(byte[] answer) {
+            if (answer.length < LEAST_BYTES || answer[0] != JUDGED) {
+                return NONE;
+            }
+            ByteBuffer rest = ByteBuffer.wrap(answer, LEAST_BYTES, answer.length - LEAST_BYTES);
+            Set<Long> same = new TreeSet<>();
+            while (rest.remaining() >= Long.BYTES) {
+                same.add(rest.getLong());
+            }
+            return new Response(verdict(answer[1]), answer[2] == 1, same);
+        }
+
+        private static HashVerdict verdict(byte ordinal) {
+            HashVerdict[] known = HashVerdict.values();
+            return ordinal >= 0 && ordinal < known.length ? known[ordinal] : HashVerdict.UNKNOWN;
+        }
+    }
+
+    byte[] encode() {
+        ByteBuffer question = ByteBuffer.allocate(HEAD_BYTES + hashes.length());
+        question.put(VERSION).putLong(memberId);
+        hashes.encode(question);
+        return question.array();
+    }
+
+    static boolean matches(byte[] question) {
+        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    }
+
+    /**
+     * @throws IllegalArgumentException if the request is malformed
+     */
+    static HashRequest decode(byte[] question) {
+        ByteBuffer source = ByteBuffer.wrap(question, 1, question.length - 1);
+        return new HashRequest(source.getLong(), Hashes.decode(source));
+    }
+
+    static byte[] notLeader() {
+        return new byte[] {NOT_LEADING};
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorlite.datastore;
+
+import io.quorlite.mvcc.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A lease request from a member to the leader, with the wire format of request and response (big-endian).
+ *
+ * <pre>
+ * request   version:1 = 1 | kind:1 | lease id:8
+ * response  status:1 | renewal:      ttl seconds:8
+ *                    | time to live: granted:8 | remaining:8 | count:4 | count x (length:4 | key)
+ * </pre>
+ */
+record LeaseRequest(Kind kind, long leaseId) {
+    private static final byte VERSION = 1;
+    private static final byte ANSWERED = 0;
+    private static final byte NOT_LEADING = 1;
+
+    enum Kind {
+        RENEW,
+        TIME_TO_LIVE,
+        /** Sent only by members of earlier versions. May fail if the keys do not fit in a response. */
+        TIME_TO_LIVE_WITH_KEYS
+    }
+
+    byte[] encode() {
+        return ByteBuffer.allocate(10)
+                .put(VERSION)
+                .put((byte) kind.ordinal())
+                .putLong(leaseId)
+                .array();
+    }
+
+    /**
+     * @throws IllegalArgumentException if the request is malformed or from an unknown version
+     */
+    static LeaseRequest decode(byte[] question) {
+        if (question.length != 10 || question[0] != VERSION || question[1] < 0 || question[1] >= Kind.values().length) {
+            throw new IllegalArgumentException("the lease request is malformed or from an unknown version");
+        }
+        return new LeaseRequest(
+                Kind.values()[question[1]], ByteBuffer.wrap(question, 2, 8).getLong());
+    }
+
+    /**
+     * Returns the response that asks for a retry: this member is not the leader, cannot confirm it, or cannot respond
+     * right now.
+     */
+    static byte[] notLeader() {
+        return new byte[] {NOT_LEADING};
+    }
+
+    static boolean isAnswered(byte[] answer) {
+        return answer.length > 0 && answer[0] == ANSWERED;
+    }
+
+    static byte[] encodeTtl(long ttlSeconds) {
+        return ByteBuffer.allocate(9).put(ANSWERED).putLong(ttlSeconds).array();
+    }
+
+    static long decodeTtl(byte[] answer) {
+        return ByteBuffer.wrap(answer, 1, 8).getLong();
+    }
+
+    static byte[] encodeStatus(LeaseStatus status) {
+        int length = 1 + 8 + 8 + 4;
+        for (Bytes key : status.keys()) {
+            length += 4 + key.length();
+        }
+        ByteBuffer answer = ByteBuffer.allocate(length).put(ANSWERED);
+        answer.putLong(status.grantedTtlSeconds()).putLong(status.remainingSeconds());
+        answer.putInt(status.keys().size());
+        for (Bytes key : status.keys()) {
+            answer.putInt(key.length()).put(key.unsafeArray());
+        }
+        return answer.array();
+    }
+
+    static LeaseStatus decodeStatus(long id, byte[] answer) {
+        ByteBuffer buffer = ByteBuffer.wrap(answer, 1, answer.length - 1);
+        long granted = buffer.getLong();
+        long remaining = buffer.getLong();
+        int count = buffer.getInt();
+        List<Bytes> keys = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            byte[] key = new byte[buffer.getInt()];
+            buffer.get(key);
+            keys.add(Bytes.wrap(key));
+        }
+        return new LeaseStatus(id, granted, remaining, List.copyOf(keys));
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorlite.datastore;
+
+import io.quorlite.disk.DiskSpace;
+import io.quorlite.members.Alarm.Type;
+import io.quorlite.members.FullDisks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The alarms that this member derives from its own current state. Each clears when its cause does. Thread-safe. */
+record LocalAlarms(
+        StoreState state,
+        Quota quota,
+        IndexQuota index,
+        DiskSpace disk,
+        FullDisks fullDisks,
+        CorruptRows damagedRows,
+        NodeFailure failure) {
+    /** The alarm text while this member waits for the leader's snapshot. */
+    private static final String REBUILDING = Type.CORRUPT + " rebuilding";
+
+    /**
+     * Returns the active alarms as text. Each starts with the name of its {@link Type}, optionally followed by a
+     * detail.
+     */
+    List<String> texts() {
+        List<String> alarms = new ArrayList<>();
+        if (quota.isExhausted(state.size().inUseBytes())) {
+            alarms.add(Type.NOSPACE.name());
+        }
+        if (index.isUsedUp()) {
+            alarms.add(Type.NOSPACE + " heap");
+        }
+        if (disk.status().isFull() || fullDisks.isQuorumFull()) {
+            alarms.add(DiskSpace.ALARM);
+        }
+        if (failure.isCorrupt() || damagedRows.any()) {
+            alarms.add(Type.CORRUPT.name());
+        } else if (state.outOfService() != null) {
+            alarms.add(REBUILDING);
+        }
+        return alarms;
+    }
+
+    Set<Type> types() {
+        return texts().stream().map(alarm -> Type.valueOf(alarm.split(" ")[0])).collect(Collectors.toUnmodifiableSet());
+    }
+}

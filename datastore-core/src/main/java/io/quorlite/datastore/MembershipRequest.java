@@ -1,0 +1,98 @@
+package io.quorlite.datastore;
+
+import io.quorlite.replication.PeerAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A membership change request from a member to the leader, and its wire format (big-endian). A retry has the same
+ * {@code number}, which lets the leader recognize it.
+ *
+ * <pre>
+ * request   version:1 = 2 | verb:1 | number:8 | member id:8 | address (MOVE only): UTF-8
+ * response  1 not the leader, retry | 2 in progress, retry | 3 + ordinal of a {@link MemberOutcome}
+ * </pre>
+ *
+ * @param address the new peer address for {@code MOVE}; empty for other verbs
+ */
+record MembershipRequest(Verb verb, long number, long memberId, String address) {
+    private static final byte VERSION = 2; // 1 is a LeaseRequest
+    private static final int HEAD_BYTES = 18;
+    private static final byte NOT_LEADING = 1;
+    private static final byte IN_PROGRESS = 2;
+    private static final byte OUTCOMES = 3;
+
+    enum Verb {
+        REMOVE,
+        PROMOTE,
+        MOVE
+    }
+
+    /** Creates a request with a new random number and no address. */
+    static MembershipRequest of(Verb verb, long memberId) {
+        return of(verb, memberId, "");
+    }
+
+    static MembershipRequest of(Verb verb, long memberId, String address) {
+        return new MembershipRequest(verb, ThreadLocalRandom.current().nextLong(), memberId, address);
+    }
+
+    PeerAddress target() {
+        return PeerAddress.parse(address);
+    }
+
+    byte[] encode() {
+        byte[] text = address.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(HEAD_BYTES + text.length)
+                .put(VERSION)
+                .put((byte) verb.ordinal())
+                .putLong(number)
+                .putLong(memberId)
+                .put(text)
+                .array();
+    }
+
+    /** Returns whether the encoded request is a membership change request. */
+    static boolean matches(byte[] question) {
+        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    }
+
+    /**
+     * @throws IllegalArgumentException if this version does not know the request's verb
+     */
+    static MembershipRequest decode(byte[] order) {
+        if (order[1] < 0 || order[1] >= Verb.values().length) {
+            throw new IllegalArgumentException("unknown type of membership change request");
+        }
+        return new MembershipRequest(
+                Verb.values()[order[1]],
+                ByteBuffer.wrap(order, 2, 8).getLong(),
+                ByteBuffer.wrap(order, 10, 8).getLong(),
+                new String(order, HEAD_BYTES, order.length - HEAD_BYTES, StandardCharsets.UTF_8));
+    }
+
+    static byte[] notLeader() {
+        return new byte[] {NOT_LEADING};
+    }
+
+    static byte[] inProgress() {
+        return new byte[] {IN_PROGRESS};
+    }
+
+    static byte[] answer(MemberOutcome outcome) {
+        return new byte[] {(byte) (OUTCOMES + outcome.ordinal())};
+    }
+
+    static boolean isInProgress(byte[] answer) {
+        return answer[0] == IN_PROGRESS;
+    }
+
+    static boolean isOutcome(byte[] answer) {
+        return answer[0] >= OUTCOMES;
+    }
+
+    static MemberOutcome outcome(byte[] answer) {
+        return MemberOutcome.values()[answer[0] - OUTCOMES];
+    }
+}

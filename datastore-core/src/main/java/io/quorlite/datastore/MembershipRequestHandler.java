@@ -1,0 +1,179 @@
+package io.quorlite.datastore;
+
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.members.MemberRecords;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberChange;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.roles.QuorumGuard.Action;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The leader's side of {@link MemberOrders}. Executes each membership change request once, however often it is retried.
+ * Thread-safe; no method blocks.
+ */
+final class MembershipRequestHandler {
+    /**
+     * How long a removal waits for voters to prove reachable before it is rejected. Shorter than an etcd client's 5 s
+     * timeout.
+     */
+    static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The maximum age of a response that still proves a voter reachable, however long the check has been running. */
+    private static final Duration FRESH = Duration.ofSeconds(1);
+
+    /** The fraction of the leader's committed log that a learner needs for promotion; the same as in etcd. */
+    private static final double READY_SHARE = 0.9;
+
+    /**
+     * The limit on remembered requests whose outcome has not been fetched. An evicted request is executed again if it
+     * is retried.
+     */
+    private static final int REMEMBERED_MAX = 100;
+
+    private final Replication replication;
+    private final GroupMembers members;
+    private final MemberRecords attributes;
+    private final LeaderRetries quorumChecks;
+    private final LongSupplier nanoClock;
+    private final Map<MembershipRequest, CompletableFuture<byte[]>> requests = new ConcurrentHashMap<>();
+
+    MembershipRequestHandler(
+            Replication replication, GroupMembers members, MemberRecords attributes, LongSupplier nanoClock) {
+        this.replication = replication;
+        this.members = members;
+        this.attributes = attributes;
+        this.quorumChecks = new LeaderRetries(QUORUM_CHECK_TIMEOUT.toNanos(), nanoClock);
+        this.nanoClock = nanoClock;
+    }
+
+    /** Retries pending quorum checks. Call it periodically. */
+    void tick() {
+        quorumChecks.tick();
+    }
+
+    void stop(DatastoreException reason) {
+        quorumChecks.stop(reason);
+    }
+
+    CompletableFuture<byte[]> answer(MembershipRequest order) {
+        if (!replication.status().isLeader()) {
+            return CompletableFuture.completedFuture(MembershipRequest.notLeader());
+        }
+        if (requests.size() >= REMEMBERED_MAX) {
+            requests.values().removeIf(CompletableFuture::isDone);
+        }
+        CompletableFuture<byte[]> answer = requests.computeIfAbsent(order, this::begin);
+        if (!answer.isDone()) {
+            return CompletableFuture.completedFuture(MembershipRequest.inProgress());
+        }
+        requests.remove(order, answer);
+        return answer;
+    }
+
+    /** Starts the change. Any failure other than a definite rejection becomes a "retry" response. */
+    private CompletableFuture<byte[]> begin(MembershipRequest order) {
+        return execute(order)
+                .thenApply(MembershipRequest::answer)
+                .exceptionally(failure -> MembershipRequest.notLeader());
+    }
+
+    private CompletableFuture<MemberOutcome> execute(MembershipRequest order) {
+        Optional<Member> member = replication.members().stream()
+                .filter(each -> each.id() == order.memberId())
+                .findFirst();
+        if (member.isEmpty()) {
+            return CompletableFuture.completedFuture(MemberOutcome.NO_SUCH_MEMBER);
+        }
+        return switch (order.verb()) {
+            case REMOVE -> remove(member.get());
+            case PROMOTE -> promote(member.get());
+            case MOVE ->
+                replication
+                        .changeMember(new MemberChange.Move(order.memberId(), order.target()))
+                        .thenApply(done -> MemberOutcome.DONE);
+        };
+    }
+
+    private CompletableFuture<MemberOutcome> remove(Member member) {
+        boolean last = !member.learner()
+                && replication.members().stream().allMatch(each -> each.learner() || each.id() == member.id());
+        if (last) {
+            return CompletableFuture.completedFuture(MemberOutcome.LAST_VOTER);
+        }
+        return allowed(Action.REMOVE, member.id()).thenCompose(allowed -> {
+            if (!allowed) {
+                return CompletableFuture.completedFuture(MemberOutcome.UNHEALTHY);
+            }
+            return member.id() == replication.status().memberId()
+                    ? replication.transferLeadership(0).thenCompose(done -> retryAtNewLeader())
+                    : members.remove(member.id())
+                            .handle((done, failure) -> outcome(failure, MemberOutcome.UNHEALTHY))
+                            .thenCompose(each -> each);
+        });
+    }
+
+    /** Returns a failure that makes the requester retry at the new leader. */
+    private static <T> CompletableFuture<T> retryAtNewLeader() {
+        return CompletableFuture.failedFuture(LeaderRetries.notLeader());
+    }
+
+    /**
+     * Completes with whether the action keeps the quorum. Polls for a while, because a voter that just stopped may have
+     * responded recently.
+     */
+    private CompletableFuture<Boolean> allowed(Action action, long memberId) {
+        long askedNanos = nanoClock.getAsLong();
+        return quorumChecks
+                .call(
+                        () -> {
+                            Duration since = Duration.ofNanos(nanoClock.getAsLong() - askedNanos);
+                            return members.refusal(action, memberId, since.compareTo(FRESH) < 0 ? since : FRESH)
+                                    .<CompletableFuture<Boolean>>map(reason -> CompletableFuture.failedFuture(
+                                            new ReplicationException(ReplicationException.Kind.OVERLOADED, reason)))
+                                    .orElse(CompletableFuture.completedFuture(true));
+                        },
+                        Set.of(Kind.OVERLOADED))
+                .exceptionally(refused -> false);
+    }
+
+    private CompletableFuture<MemberOutcome> promote(Member member) {
+        if (!member.learner()) {
+            return CompletableFuture.completedFuture(MemberOutcome.NOT_A_LEARNER);
+        }
+        long wanted = (long) (READY_SHARE * replication.status().commitIndex());
+        boolean ready = replication.progress().stream()
+                .filter(each -> each.memberId() == member.id())
+                .anyMatch(each -> isReachable(each) && each.matchIndex() >= wanted);
+        if (!ready) {
+            return CompletableFuture.completedFuture(MemberOutcome.NOT_IN_SYNC);
+        }
+        return attributes
+                .requestVoterRole(member.id())
+                .thenCompose(wished -> members.promote(member.id()))
+                .handle((done, failure) -> outcome(failure, MemberOutcome.NOT_IN_SYNC))
+                .thenCompose(each -> each);
+    }
+
+    private static boolean isReachable(MemberProgress progress) {
+        return !progress.copying() && progress.silentMillis() <= TimeUnit.SECONDS.toMillis(3);
+    }
+
+    private static CompletableFuture<MemberOutcome> outcome(Throwable failure, MemberOutcome refused) {
+        if (failure == null) {
+            return CompletableFuture.completedFuture(MemberOutcome.DONE);
+        }
+        return ExceptionMapper.of(failure).kind() == Kind.MEMBERSHIP
+                ? CompletableFuture.completedFuture(refused)
+                : CompletableFuture.failedFuture(failure);
+    }
+}

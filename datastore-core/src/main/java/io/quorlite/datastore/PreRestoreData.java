@@ -1,0 +1,90 @@
+package io.quorlite.datastore;
+
+import io.quorlite.backup.BackupFile;
+import io.quorlite.history.ReplacedDatabases;
+import io.quorlite.history.StoreFile;
+import io.quorlite.sqlite.Throttle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Preserves the data that a restore replaced. The restore keeps the old database file as it is; this class later
+ * converts the file to a regular backup. An interrupted conversion resumes after the next start. Thread-safe.
+ */
+final class PreRestoreData {
+    /** The number of backups kept, so that the original data survives two mistaken restores in a row. */
+    static final int KEPT_MAX = 3;
+
+    private static final Logger log = LoggerFactory.getLogger(PreRestoreData.class);
+
+    private final Path database;
+    private final BackupCalls backups;
+    private final Executor executor;
+
+    /**
+     * @param executor runs the slow conversions
+     */
+    PreRestoreData(Path database, BackupCalls backups, Executor executor) {
+        this.database = database;
+        this.backups = backups;
+        this.executor = executor;
+    }
+
+    /** Starts converting any replaced databases to backups, in the background. */
+    void convertInBackground() {
+        try {
+            if (!ReplacedDatabases.of(database).isEmpty()) {
+                executor.execute(this::convert);
+            }
+        } catch (RejectedExecutionException e) {
+            log.info("the member is closing; the pre-restore data will be converted to a backup after the next start");
+        } catch (IOException e) {
+            log.warn("cannot list the pre-restore database files next to {}", database, e);
+        }
+    }
+
+    private void convert() {
+        try {
+            removeOldest(ReplacedDatabases.of(database)); // these pile up if conversions keep failing
+            for (Path former : ReplacedDatabases.of(database)) {
+                convert(former);
+            }
+            removeOldest(ReplacedDatabases.backups(database));
+        } catch (IOException | RuntimeException e) {
+            log.warn(
+                    "cannot convert the pre-restore data to a backup; the data is intact, and the next start retries",
+                    e);
+        }
+    }
+
+    private void convert(Path former) throws IOException {
+        Path backup = ReplacedDatabases.backupOf(database, ReplacedDatabases.revisionAfter(former));
+        if (Files.notExists(backup)) {
+            StoreFile.rollBackInterrupted(former);
+            StoreFile.recordAuthState(former);
+            Throttle pace = backups.throttle();
+            int hash = StoreFile.hash(former, pace).hash();
+            BackupFile.write(
+                    former,
+                    ReplacedDatabases.databasesOf(former),
+                    backup,
+                    backups.describe(StoreFile.position(former), hash),
+                    pace);
+            log.info("saved the pre-restore data as the backup {}", backup);
+        }
+        ReplacedDatabases.delete(former);
+    }
+
+    private static void removeOldest(List<Path> files) throws IOException {
+        for (Path file : files.subList(0, Math.max(0, files.size() - KEPT_MAX))) {
+            ReplacedDatabases.delete(file);
+            log.info("deleted the old pre-restore data {}: only the newest {} are kept", file, KEPT_MAX);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorlite.datastore;
+
+import io.quorlite.datastore.DatastoreException.Kind;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Serializes this member's read-modify-write changes of one kind, so that they conflict only with other members'
+ * changes. Thread-safe; no method blocks.
+ */
+final class SerialChanges {
+    private final String of;
+    private final long timeoutNanos;
+    private final LongSupplier nanoClock;
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
+    /**
+     * @param of a description of what is changed, for error messages
+     * @param timeoutNanos the time after which a change is no longer attempted
+     */
+    SerialChanges(String of, long timeoutNanos, LongSupplier nanoClock) {
+        this.of = of;
+        this.timeoutNanos = timeoutNanos;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Queues a change.
+     *
+     * @param attempt tries the change and completes with whether it was applied; retried if not
+     */
+    CompletableFuture<Void> make(Supplier<CompletableFuture<Boolean>> attempt) {
+        long deadlineNanos = nanoClock.getAsLong() + timeoutNanos;
+        CompletableFuture<Void> made = new CompletableFuture<>();
+        CompletableFuture<Void> before = next(made);
+        before.handle((done, failure) -> done)
+                .thenCompose(turn -> attempt(attempt, deadlineNanos))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        made.complete(null);
+                    } else {
+                        made.completeExceptionally(failure);
+                    }
+                });
+        return made;
+    }
+
+    private synchronized CompletableFuture<Void> next(CompletableFuture<Void> change) {
+        CompletableFuture<Void> before = last;
+        last = change;
+        return before;
+    }
+
+    private CompletableFuture<Void> attempt(Supplier<CompletableFuture<Boolean>> attempt, long deadlineNanos) {
+        if (nanoClock.getAsLong() - deadlineNanos >= 0) {
+            return CompletableFuture.failedFuture(new DatastoreException(
+                    Kind.OVERLOADED,
+                    "the request timed out while waiting for concurrent changes to " + of + "; retry"));
+        }
+        return attempt.get()
+                .thenCompose(made -> made ? CompletableFuture.completedFuture(null) : attempt(attempt, deadlineNanos));
+    }
+}

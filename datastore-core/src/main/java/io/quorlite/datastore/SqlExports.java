@@ -1,0 +1,47 @@
+package io.quorlite.datastore;
+
+import io.quorlite.disk.DiskSpace;
+import io.quorlite.sql.SqlDatabase;
+import io.quorlite.sqlite.InsufficientSpaceException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+
+/** Exports SQL databases as standard SQLite files. Methods block. Thread-safe. */
+final class SqlExports {
+    private final DiskSpace disk;
+    private final BackupDownloads sent;
+
+    /**
+     * @param staging a directory on the member's disk, which is cleaned at startup
+     */
+    SqlExports(DiskSpace disk, Path staging, LongSupplier nanoClock) {
+        this.disk = disk;
+        this.sent = new BackupDownloads(staging, nanoClock);
+    }
+
+    /**
+     * Exports the database to an unlinked temporary file and opens it for download. Closing the channel frees its
+     * space.
+     */
+    FileChannel open(SqlDatabase database) throws IOException {
+        return sent.open(file -> write(database, file));
+    }
+
+    /** Exports the database to {@code file}, which must not exist. */
+    void write(SqlDatabase database, Path file) throws IOException {
+        long bytes = database.bytes();
+        if (!disk.canLend(bytes)) {
+            throw new InsufficientSpaceException(
+                    "not enough disk space to export the database: it temporarily needs " + bytes + " bytes and "
+                            + disk.status().freeBytes() + " are free, which would leave too little for writes");
+        }
+        database.exportTo(file);
+    }
+
+    /** Reclaims the disk space of downloads that take too long. Call it periodically. */
+    void closeStalledDownloads() {
+        sent.closeOverdue();
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorlite.directory;
+
+import io.quorlite.history.ClusterReassignment;
+import io.quorlite.raft.StoppedMember;
+import io.quorlite.sql.OfflineApplier;
+import java.io.IOException;
+import java.util.Map;
+import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Corrects the commit group counts when a member becomes a single-node cluster. The key-value store counts the commit
+ * groups of each SQL database, and that count can be wrong in either direction:
+ *
+ * <ul>
+ *   <li>Too low: a killed leader committed groups that its followers had stored, but that had not reached its own log
+ *       or key-value store. The SQL database keeps them. With the old count, every later group would appear out of
+ *       sequence and would never be counted.
+ *   <li>Too high: if the key-value store is ahead of the log, the member starts a new log, and its SQL databases may
+ *       lag behind both. They apply what the old log has. The remaining groups are lost, and the databases continue
+ *       without them.
+ * </ul>
+ *
+ * <p>Idempotent and stateless.
+ */
+final class CommitGroupRecount {
+    private static final Logger log = LoggerFactory.getLogger(CommitGroupRecount.class);
+
+    private CommitGroupRecount() {}
+
+    static void run(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
+        SortedMap<Long, Long> counted = ClusterReassignment.commitGroupCounts(data.database());
+        if (counted.isEmpty() || !member.hasLog()) { // without a log, the databases come from a backup and are complete
+            return;
+        }
+        SortedMap<Long, Long> had;
+        try (OfflineApplier last = new OfflineApplier(data.sqlDatabases(), counted, appliedIndex)) {
+            boolean logEnds = member.position().lastIndex() < appliedIndex;
+            if (logEnds && last.completeIndex() < appliedIndex) {
+                member.read(last.completeIndex(), last::apply);
+            }
+            had = last.mismatchedCounts();
+            if (!logEnds) {
+                // the log is kept and will replay the missing groups
+                had.entrySet().removeIf(each -> missingGroups(each, counted) > 0);
+            }
+        }
+        for (Map.Entry<Long, Long> each : had.entrySet()) {
+            if (missingGroups(each, counted) > 0) {
+                log.warn(
+                        "SQL database {} continues without its last {} commit groups (batches of transactions),"
+                                + " which only the lost members had",
+                        Long.toHexString(each.getKey()),
+                        missingGroups(each, counted));
+            }
+        }
+        ClusterReassignment.setCommitGroupCounts(data.database(), had);
+    }
+
+    private static long missingGroups(Map.Entry<Long, Long> had, Map<Long, Long> counted) {
+        return counted.getOrDefault(had.getKey(), 0L) - had.getValue();
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorlite.directory;
+
+import io.quorlite.history.ClusterReassignment;
+import io.quorlite.history.StorePosition;
+import io.quorlite.raft.StoppedMember;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts a member into the only member of a new cluster. The steps are repeated after a crash: first the identity,
+ * which is the commit point, then the database, then the log. Stateless.
+ */
+final class SingleNodeRecovery {
+    private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);
+
+    /** A test hook, called with the name of each completed step. */
+    interface StepHook {
+        void passed(String step) throws IOException;
+    }
+
+    private SingleNodeRecovery() {}
+
+    static void formNewGroup(DataDirectory data, long newClusterId, StepHook checkpoint) throws IOException {
+        if (newClusterId == 0) {
+            throw new IllegalArgumentException("the new cluster ID must not be 0");
+        }
+        MemberIdentity before = data.identity();
+        if (before.clusterId() != newClusterId) {
+            StoppedMember.Position position = log(data).position(); // detects corruption before anything changes
+            log.warn(
+                    "{} leaves cluster {} and becomes the only member of cluster {} lastTerm={} lastIndex={}",
+                    before.name(),
+                    MemberIdentity.hex(before.clusterId()),
+                    MemberIdentity.hex(newClusterId),
+                    position.lastTerm(),
+                    position.lastIndex());
+            data.saveOldIdentity();
+            checkpoint.passed("old identity kept");
+            data.replaceIdentity(before.ofSurvivor(newClusterId));
+            checkpoint.passed("new identity");
+        }
+        complete(data, checkpoint);
+    }
+
+    /** Completes a conversion that a crash interrupted. Does nothing if none is pending. */
+    static void complete(DataDirectory data) throws IOException {
+        complete(data, step -> {});
+    }
+
+    private static void complete(DataDirectory data, StepHook checkpoint) throws IOException {
+        MemberIdentity identity = data.identity();
+        if (!identity.survivorPending()) {
+            return;
+        }
+        StorePosition position = ClusterReassignment.reassign(data.database(), identity.clusterId());
+        checkpoint.passed("database");
+        StoppedMember member = log(data);
+        CommitGroupRecount.run(data, member, position.appliedIndex());
+        member.becomeSurvivor(position.appliedIndex(), position.appliedTerm());
+        checkpoint.passed("log");
+        data.replaceIdentity(identity.survivorDone());
+        log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
+    }
+
+    /** Returns offline access to the Raft log in {@code data}. */
+    static StoppedMember log(DataDirectory data) {
+        MemberIdentity identity = data.identity();
+        return new StoppedMember(data.raft(), identity.self(), identity.initialMembers());
+    }
+}

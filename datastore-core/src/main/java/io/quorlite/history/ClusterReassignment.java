@@ -1,0 +1,126 @@
+package io.quorlite.history;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.sqlite.DatabaseCopies;
+import io.quorlite.sqlite.SqliteDatabase;
+import io.quorlite.sqlite.StorageException;
+import io.quorlite.system.DatabaseBackup;
+import io.quorlite.system.DatabaseRecord;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.sqlite.SQLiteConnection;
+
+/** Reassigns the database file of a stopped member to another cluster. Stateless. */
+public final class ClusterReassignment {
+    private ClusterReassignment() {}
+
+    /**
+     * Verifies the database as a member does at startup, then sets its cluster id and syncs it with everything that it
+     * has applied. It builds no key index, because a CLI command has less memory than a member.
+     *
+     * @param file a database to which this process has exclusive access
+     * @throws io.quorlite.sqlite.CorruptDatabaseException if any record that is read is corrupt
+     */
+    public static StorePosition reassign(Path file, long clusterId) throws IOException {
+        SqliteDatabase<HistoryRowReader> database = SqliteStore.openLoaded(file, 1);
+        StorePosition position;
+        try {
+            position = reassign(database.writer(), clusterId);
+        } catch (SQLException e) {
+            database.abandon();
+            throw StorageException.of("changing the cluster ID of " + file, e);
+        } catch (RuntimeException e) {
+            database.abandon();
+            throw e;
+        }
+        database.close();
+        return position;
+    }
+
+    private static StorePosition reassign(SQLiteConnection connection, long clusterId) throws SQLException {
+        PositionRow meta = MetaTable.read(connection);
+        verify(connection, meta);
+        if (meta.clusterId() != clusterId) {
+            meta = meta.ofCluster(clusterId);
+            try (PreparedStatement write = MetaTable.prepareWrite(connection)) {
+                MetaTable.write(write, new Checksum(), meta);
+            }
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA wal_checkpoint(TRUNCATE)"); // also syncs the file
+        }
+        return StorePosition.of(meta);
+    }
+
+    /**
+     * Returns the number of commit groups that the key-value store has recorded for each SQL database, by database id.
+     * A new database has 0.
+     */
+    public static SortedMap<Long, Long> commitGroupCounts(Path file) {
+        List<SystemRecord> records = StoreFile.records(file);
+        TreeMap<Long, Long> rounds = new TreeMap<>();
+        DatabaseBackup.names(records).keySet().forEach(id -> rounds.put(id, 0L));
+        rounds.putAll(DatabaseBackup.commitGroupCounts(records));
+        return rounds;
+    }
+
+    /**
+     * Overwrites the recorded number of commit groups for the given SQL database ids. Other databases are not affected.
+     */
+    public static void setCommitGroupCounts(Path file, Map<Long, Long> rounds) throws IOException {
+        if (rounds.isEmpty()) {
+            return;
+        }
+        try (Connection connection = DatabaseCopies.openDurably(file)) {
+            connection.setAutoCommit(false);
+            List<SystemRecord> counts = new ArrayList<>();
+            rounds.forEach((id, count) -> counts.add(new SystemRecord(DatabaseRecord.countOf(id), Bytes.EMPTY, count)));
+            Set<String> names = counts.stream().map(SystemRecord::name).collect(Collectors.toSet());
+            RecordSum before = new RecordSum();
+            RecordSum after = new RecordSum();
+            Checksum checksum = new Checksum();
+            try (PreparedStatement delete = connection.prepareStatement("DELETE FROM system WHERE name = ?")) {
+                for (SystemRecord record : SqliteRecords.load(connection, new RecordSum())) {
+                    if (names.contains(record.name())) {
+                        before.add(checksum.ofRecord(record));
+                        delete.setString(1, record.name());
+                        delete.executeUpdate();
+                    }
+                }
+            }
+            SqliteRecords.insert(connection, counts, after);
+            PositionRow meta = MetaTable.read(connection);
+            try (PreparedStatement write = MetaTable.prepareWrite(connection)) {
+                MetaTable.write(
+                        write,
+                        checksum,
+                        meta.withRecords(
+                                meta.records() - before.records() + after.records(),
+                                meta.recordSum() - before.sum() + after.sum()));
+            }
+            connection.commit();
+        } catch (SQLException e) {
+            throw StorageException.of("updating the commit group counts of the SQL databases in " + file, e);
+        }
+    }
+
+    private static void verify(SQLiteConnection connection, PositionRow meta) throws SQLException {
+        RecordSum sum = new RecordSum();
+        HeadScan.visit(connection, (packed, key, createRevision, version, lease, checksum) -> sum.add(checksum));
+        SqliteLeases.load(connection, sum);
+        SqliteRecords.load(connection, sum);
+        sum.verify(meta);
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorlite.members;
+
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.Replication;
+import io.quorlite.system.SystemTxn;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets a new cluster's initial version: this release, once all members have reported that they run it. If some members
+ * run an older release, the cluster starts at the oldest release and is upgraded like any other. Runs on the leader,
+ * and on a member that founded the cluster alone. Thread-safe.
+ */
+final class InitialVersion {
+    /**
+     * The timeout of one version request. A member that has the request in its log but misses two in a row is taken to
+     * run release 0.1.
+     */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Logger log = LoggerFactory.getLogger(InitialVersion.class);
+
+    private final Replication replication;
+    private final ClusterRecords records;
+    private final ClusterVersion version;
+    private final VersionPoll call;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private volatile Set<Long> silentBefore = Set.of();
+
+    InitialVersion(Replication replication, ClusterRecords records, ClusterVersion version, VersionPoll call) {
+        this.replication = replication;
+        this.records = records;
+        this.version = version;
+        this.call = call;
+    }
+
+    /** Takes the next step, unless one is in progress. Call it repeatedly until the cluster has a version. */
+    void poll() {
+        if ((version.isSoleFounder() || !isAnyMemberUnreachable()) && busy.compareAndSet(false, true)) {
+            // A sole founder has used this release's commands from the start, even if other members have joined since.
+            CompletableFuture<?> step = version.isSoleFounder() ? setVersion(Release.THIS) : ask();
+            var unused = step.whenComplete((done, failure) -> busy.set(false));
+        }
+    }
+
+    /** Returns whether any member is unreachable. A version request would then only add useless entries to the log. */
+    private boolean isAnyMemberUnreachable() {
+        return replication.progress().stream().anyMatch(member -> member.silentMillis() > RoleView.OFFLINE_MILLIS_MIN);
+    }
+
+    private CompletableFuture<Boolean> ask() {
+        long index = replication.status().commitIndex();
+        return call.ask(REQUEST_TIMEOUT).thenCompose(answer -> {
+            List<Release> answers = answer.silent().stream()
+                    .flatMap(member -> answerOf(member).stream())
+                    .toList();
+            if (!answers.isEmpty() && answers.size() == answer.silent().size()) {
+                return setVersion(Collections.min(answers));
+            }
+            Set<Long> silent = havingReached(
+                    index,
+                    answer.silent().stream()
+                            .filter(member -> answerOf(member).isEmpty())
+                            .toList());
+            boolean older = silent.stream().anyMatch(silentBefore::contains);
+            silentBefore = silent;
+            return older ? setVersion(Release.FIRST) : CompletableFuture.completedFuture(false);
+        });
+    }
+
+    /** Returns the release that the member reported in response to the current request. Release 0.1 never responds. */
+    private Optional<Release> answerOf(Member member) {
+        return MemberRelease.of(records, member.id())
+                .filter(reported ->
+                        reported.answered() != 0 && reported.answered() == VersionPoll.currentNumber(records))
+                .map(MemberRelease::release);
+    }
+
+    private Set<Long> havingReached(long index, List<Member> members) {
+        Set<Long> ids = members.stream().map(Member::id).collect(Collectors.toSet());
+        return replication.progress().stream()
+                .filter(member -> member.matchIndex() >= index && ids.contains(member.memberId()))
+                .map(MemberProgress::memberId)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private CompletableFuture<Boolean> setVersion(Release first) {
+        log.info("setting the new cluster's initial version to {}", first);
+        return records.commit(new SystemTxn(List.of(version.unchanged()), List.of(ClusterVersion.to(first))));
+    }
+}

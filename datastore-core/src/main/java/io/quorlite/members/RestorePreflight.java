@@ -1,0 +1,135 @@
+package io.quorlite.members;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The preflight check of a restore, which asks all members through system records whether they can load a backup. A
+ * member of a release without cluster restore never responds. This shows that restore entries, which it would not
+ * understand, must not enter the log. Thread-safe.
+ */
+public final class RestorePreflight {
+    private static final String CALL = "restore/call";
+    private static final String ANSWER = "restore/answer/";
+
+    private final Replication replication;
+    private final ClusterRecords records;
+    private final Function<Request, String> obstacle;
+    private final Executor executor;
+    private volatile String answered = ""; // the last request handled, to respond only once
+
+    /**
+     * A preflight request.
+     *
+     * @param number unique for each request
+     * @param bytes the backup's size
+     * @param schema the backup's schema version
+     * @param indexBytes the heap that the backup's key index needs; release 0.2 omits this (read as 0) and ignores it
+     */
+    public record Request(long number, long bytes, long schema, long indexBytes) {
+        private String text() {
+            return number + " " + bytes + " " + schema + " " + indexBytes;
+        }
+
+        private static Request of(String text) {
+            String[] parts = text.split(" ");
+            return new Request(
+                    Long.parseLong(parts[0]),
+                    Long.parseLong(parts[1]),
+                    Long.parseLong(parts[2]),
+                    parts.length > 3 ? Long.parseLong(parts[3]) : 0);
+        }
+    }
+
+    /**
+     * @param obstacle returns the reason why this member cannot load the backup, or an empty string if it can
+     * @param executor writes the responses, because a record listener must not change records itself
+     */
+    public RestorePreflight(
+            Replication replication, ClusterRecords records, Function<Request, String> obstacle, Executor executor) {
+        this.replication = replication;
+        this.records = records;
+        this.obstacle = obstacle;
+        this.executor = executor;
+    }
+
+    /** Publishes the request to all members. Completes when it is committed. */
+    public CompletableFuture<Void> call(Request question) {
+        return change(Bytes.utf8(question.text()));
+    }
+
+    /** Returns whether this is still the current request. Another member's request may have replaced it. */
+    public boolean isCurrent(Request question) {
+        return records.get(CALL).map(RestorePreflight::text).orElse("").equals(question.text());
+    }
+
+    /** Deletes the request and its responses. */
+    public CompletableFuture<Void> end() {
+        return change(null);
+    }
+
+    private CompletableFuture<Void> change(@Nullable Bytes call) {
+        List<SystemTxn.Change> changes = new ArrayList<>();
+        for (Member member : replication.members()) {
+            changes.add(new SystemTxn.Change(nameOf(member.id()), null));
+        }
+        changes.add(new SystemTxn.Change(CALL, call));
+        return records.commit(new SystemTxn(List.of(), changes)).thenApply(done -> null);
+    }
+
+    /**
+     * Returns the responses so far by member id: the reason why the member cannot load the backup, or an empty string
+     * if it can.
+     */
+    public Map<Long, String> responses(Request question) {
+        String start = question.number() + " ";
+        Map<Long, String> answers = new TreeMap<>();
+        for (Member member : replication.members()) {
+            String answer =
+                    records.get(nameOf(member.id())).map(RestorePreflight::text).orElse("");
+            if (answer.startsWith(start)) {
+                answers.put(member.id(), answer.substring(start.length()));
+            }
+        }
+        return answers;
+    }
+
+    /** Responds if there is a new request. Call it after system records have changed. */
+    public void changed() {
+        SystemRecord call = records.get(CALL).orElse(null);
+        if (call != null && !text(call).equals(answered)) {
+            answered = text(call);
+            executor.execute(() -> answer(call));
+        }
+    }
+
+    private void answer(SystemRecord call) {
+        Request question = Request.of(text(call));
+        String text = question.number() + " " + obstacle.apply(question);
+        SystemTxn.Condition stillAsked = new SystemTxn.Condition(CALL, call.version());
+        SystemTxn.Change answer =
+                new SystemTxn.Change(nameOf(replication.status().memberId()), Bytes.utf8(text));
+        // a lost response counts as not responding
+        var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(answer)));
+    }
+
+    private static String nameOf(long memberId) {
+        return ANSWER + MemberRecords.hex(memberId);
+    }
+
+    private static String text(SystemRecord systemRecord) {
+        return new String(systemRecord.value().unsafeArray(), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorlite.members;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import io.quorlite.system.SystemTxn.Change;
+import io.quorlite.system.SystemTxn.Condition;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raises the cluster version to this release once all members confirm that they run it. Earlier reports are no proof,
+ * because a member may have been downgraded since. So this class writes a request record with a fresh number, which
+ * each member copies into its version report. A member that is too old to know the request does not respond.
+ * Thread-safe.
+ */
+final class VersionPoll {
+    static final String RECORD = "version/call";
+
+    private final Replication replication;
+    private final ClusterRecords records;
+    private final ClusterVersion version;
+    private final LongSupplier random;
+    private final LongSupplier nanoClock;
+    private final AtomicReference<@Nullable Request> current = new AtomicReference<>();
+
+    /**
+     * The result of a version request.
+     *
+     * @param done whether the cluster version is now this release or a later one
+     * @param silent the members that did not confirm this release. If empty while {@code done} is false, another member
+     *     made a concurrent request
+     */
+    record Result(boolean done, List<Member> silent) {}
+
+    private enum Step {
+        ASKING,
+        LISTENING,
+        DECIDING
+    }
+
+    private static final class Request {
+        private final long number;
+        private final long untilNanos;
+        private final CompletableFuture<Result> answer = new CompletableFuture<>();
+        private volatile Step step = Step.ASKING;
+
+        private Request(long number, long untilNanos) {
+            this.number = number;
+            this.untilNanos = untilNanos;
+        }
+    }
+
+    /**
+     * @param random generates request numbers that differ from those of other members
+     */
+    VersionPoll(
+            Replication replication,
+            ClusterRecords records,
+            ClusterVersion version,
+            LongSupplier random,
+            LongSupplier nanoClock) {
+        this.replication = replication;
+        this.records = records;
+        this.version = version;
+        this.random = random;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns the number of the current version request, or 0 if there is none. */
+    static long currentNumber(ClusterRecords records) {
+        return records.get(RECORD).map(VersionPoll::number).orElse(0L);
+    }
+
+    private static long number(SystemRecord call) {
+        return Long.parseLong(new String(call.value().unsafeArray(), StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Sends a version request and waits at most {@code patience} for the responses. Joins the request in progress, if
+     * there is one.
+     */
+    CompletableFuture<Result> ask(Duration patience) {
+        long number = Math.max(1, random.getAsLong() >>> 1);
+        Request question = new Request(number, nanoClock.getAsLong() + patience.toNanos());
+        Request other = current.compareAndExchange(null, question);
+        if (other != null) {
+            return other.answer.copy();
+        }
+        records.sync()
+                .thenCompose(seen -> isRaised()
+                        ? CompletableFuture.completedFuture(true)
+                        : records.commit(SystemTxn.put(RECORD, Bytes.utf8(Long.toString(number)))))
+                .whenComplete((asked, failure) -> next(question, failure));
+        return question.answer.copy();
+    }
+
+    private void next(Request question, @Nullable Throwable failure) {
+        if (failure == null) {
+            question.step = Step.LISTENING;
+        } else {
+            current.set(null);
+            question.answer.completeExceptionally(failure);
+        }
+    }
+
+    /** Fails an overdue request while there is no leader. Call it on the same thread as {@link #tick}. */
+    void tickWithoutLeader() {
+        Request question = current.get();
+        if (question != null && question.step == Step.LISTENING && isOverdue(question)) {
+            current.set(null);
+            question.answer.completeExceptionally(
+                    new ReplicationException(ReplicationException.Kind.NO_LEADER, "no leader is known"));
+        }
+    }
+
+    /** Fails the current request. Later requests fail on their own, because their record operations do. */
+    void stop(Exception reason) {
+        Request question = current.getAndSet(null);
+        if (question != null) {
+            question.answer.completeExceptionally(reason);
+        }
+    }
+
+    /** Returns whether no request is in progress. */
+    boolean isIdle() {
+        return current.get() == null;
+    }
+
+    /** Checks whether all members have responded, and raises the version if so. Call it periodically, on one thread. */
+    void tick() {
+        Request question = current.get();
+        if (question == null || question.step != Step.LISTENING) {
+            return;
+        }
+        SystemRecord call = records.get(RECORD).orElse(null);
+        List<Member> silent = replication.members().stream()
+                .filter(member -> !hasAnswered(member.id(), question.number))
+                .toList();
+        if (isRaised()) {
+            end(question, new Result(true, List.of()));
+        } else if (call == null) {
+            current.set(null);
+            question.answer.completeExceptionally(new ReplicationException(
+                    ReplicationException.Kind.MEMBERSHIP, "a member that runs an older version is currently joining"));
+        } else if (number(call) != question.number) {
+            end(question, new Result(false, List.of()));
+        } else if (silent.isEmpty()) {
+            question.step = Step.DECIDING;
+            records.commit(raising(call)).whenComplete((raised, failure) -> next(question, failure));
+        } else if (isOverdue(question)) {
+            end(question, new Result(false, silent));
+        }
+    }
+
+    /**
+     * Returns the transaction that raises the version. It is a no-op if the request or version changed, which the next
+     * tick detects.
+     */
+    private SystemTxn raising(SystemRecord call) {
+        return new SystemTxn(
+                List.of(new Condition(RECORD, call.version()), version.unchanged()),
+                List.of(new Change(RECORD, null), ClusterVersion.to(Release.THIS)));
+    }
+
+    private boolean isOverdue(Request question) {
+        return nanoClock.getAsLong() - question.untilNanos >= 0;
+    }
+
+    private void end(Request question, Result answer) {
+        current.set(null);
+        question.answer.complete(answer);
+    }
+
+    private boolean hasAnswered(long memberId, long number) {
+        return MemberRelease.of(records, memberId)
+                .filter(told -> told.answered() == number && told.release().compareTo(Release.THIS) >= 0)
+                .isPresent();
+    }
+
+    private boolean isRaised() {
+        return version.recorded().compareTo(Release.THIS) >= 0;
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorlite.raft;
+
+import io.quorlite.raft.engine.PeerIds;
+import io.quorlite.raft.engine.PeerResponses;
+import io.quorlite.raft.transport.PeerTransport;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.entity.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's view of the other members' replication progress. Thread-safe. */
+final class FollowerProgress {
+    /** A member that is unreachable for longer is considered down, not restarting. */
+    private static final long RESTART_MILLIS_MAX = 60_000;
+
+    private final long selfId;
+    private final Node node;
+    private final Leadership leadership;
+    private final @Nullable PeerTransport transport;
+    private final PeerResponses answers;
+    private final long aliveMillis;
+
+    FollowerProgress(
+            long selfId,
+            Node node,
+            Leadership leadership,
+            @Nullable PeerTransport transport,
+            PeerResponses answers,
+            Duration electionTimeout) {
+        this.selfId = selfId;
+        this.node = node;
+        this.leadership = leadership;
+        this.transport = transport;
+        this.answers = answers;
+        this.aliveMillis = electionTimeout.toMillis(); // a few heartbeats
+    }
+
+    /** Returns the progress of each of {@code members}, or an empty list if this member is not the leader. */
+    List<MemberProgress> of(List<Member> members) {
+        List<MemberProgress> all = new ArrayList<>();
+        Leadership.View view = leadership.view();
+        if (!view.leading()) {
+            return all;
+        }
+        for (Member member : members) {
+            all.add(member.id() == selfId ? self() : other(member.id(), view.term()));
+        }
+        return all;
+    }
+
+    private MemberProgress self() {
+        try {
+            return new MemberProgress(selfId, node.getLastLogIndex(), 0, false);
+        } catch (IllegalStateException e) {
+            return new MemberProgress(selfId, 0, 0, false); // stopping
+        }
+    }
+
+    private MemberProgress other(long memberId, long term) {
+        PeerResponses.View seen = answers.view(memberId, term);
+        long silentMillis = seen.silentNanos() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : TimeUnit.NANOSECONDS.toMillis(seen.silentNanos());
+        return new MemberProgress(memberId, seen.matchIndex(), silentMillis, seen.copying());
+    }
+
+    /** Returns the highest index up to which the member's log is known to match the leader's. */
+    long matchIndex(long memberId) {
+        return answers.view(memberId, leadership.view().term()).matchIndex();
+    }
+
+    /** Returns whether the member responded within the last election timeout. */
+    boolean alive(long memberId) {
+        return memberId == selfId
+                || answers.view(memberId, leadership.view().term()).respondedWithin(aliveMillis);
+    }
+
+    /**
+     * Returns whether a recently active member has a match index below {@code index}. The member must be connected or
+     * have been sent a snapshot in this term, unless {@code away} is true. Returns false if this member is not the
+     * leader.
+     */
+    boolean anyBehind(List<Member> members, long index, boolean away) {
+        Leadership.View view = leadership.view();
+        if (!view.leading()) {
+            return false;
+        }
+        for (Member member : members) {
+            PeerResponses.View seen = answers.view(member.id(), view.term());
+            if (member.id() != selfId
+                    && seen.matchIndex() < index
+                    && seen.respondedWithin(RESTART_MILLIS_MAX)
+                    && (away || seen.copied() || isConnected(member.id()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isConnected(long memberId) {
+        return transport != null && transport.isConnected(memberId);
+    }
+
+    /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */
+    boolean respondedSince(long memberId, long nanos) {
+        return memberId == selfId
+                || answers.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
+    }
+
+    /** Returns the most up-to-date of the other voters that are responding, or 0 if there is none. */
+    long successor(Collection<PeerId> voters) {
+        long best = 0;
+        long furthest = -1;
+        for (PeerId voter : voters) {
+            long id = PeerIds.memberId(voter);
+            if (id != selfId && alive(id) && matchIndex(id) > furthest) {
+                best = id;
+                furthest = matchIndex(id);
+            }
+        }
+        return best;
+    }
+}

@@ -1,0 +1,142 @@
+package io.quorlite.raft;
+
+import io.quorlite.raft.engine.EngineNode;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.sofajraft.Closure;
+import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.Status;
+import io.quorlite.sofajraft.entity.Task;
+import io.quorlite.sofajraft.error.RaftError;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the steps of a membership change, each with a timeout and a check of its actual effect. SOFAJRaft sometimes
+ * never responds, and reports success for an unreachable learner. Empty entries are proposed while a step waits,
+ * because SOFAJRaft can miss that a joining member has caught up, and any write makes it check again.
+ */
+final class MembershipChangeSteps {
+    private static final long STEP_MILLIS_MAX = 15_000;
+    private static final long EMPTY_ENTRY_MILLIS = 250;
+    private static final long POLL_MILLIS = 20;
+
+    /** An asynchronous SOFAJRaft operation. */
+    interface Step {
+        void start(Closure done);
+    }
+
+    private final Node node;
+    private final Leadership leadership;
+    /**
+     * The number of steps that SOFAJRaft has not completed. While it is above 0, a joint configuration may be active or
+     * imminent.
+     */
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    MembershipChangeSteps(Node node, Leadership leadership) {
+        this.node = node;
+        this.leadership = leadership;
+    }
+
+    boolean unanswered() {
+        return unanswered.get() > 0;
+    }
+
+    /** Starts {@code step}, and waits until it has completed and {@code effect} is true. */
+    void run(String what, Step step, BooleanSupplier effect) throws ReplicationException, InterruptedException {
+        CompletableFuture<Status> answer = new CompletableFuture<>();
+        unanswered.incrementAndGet();
+        answer.whenComplete((status, error) -> unanswered.decrementAndGet());
+        try {
+            step.start(answer::complete);
+            long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS_MAX);
+            while (!answer.isDone() || answer.join().isOk()) {
+                if (answer.isDone() && effect.getAsBoolean()) {
+                    return;
+                }
+                if (System.nanoTime() > deadline) {
+                    throw new ReplicationException(
+                            Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
+                }
+                proposeEmptyEntry();
+                pause(answer, effect);
+            }
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            answer.completeExceptionally(e);
+            throw new ReplicationException(Kind.LEADER_CHANGED, what + ": " + e.getMessage());
+        }
+        throw failure(what, answer.join());
+    }
+
+    private static void pause(CompletableFuture<Status> answer, BooleanSupplier effect) throws InterruptedException {
+        if (answer.isDone()) {
+            poll(EMPTY_ENTRY_MILLIS, effect);
+            return;
+        }
+        try {
+            answer.get(EMPTY_ENTRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            // The caller polls again.
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Proposes an empty entry and polls until the condition {@code level} holds. Returns false on timeout. */
+    boolean await(long millis, BooleanSupplier level) throws InterruptedException {
+        proposeEmptyEntry();
+        return poll(millis, level);
+    }
+
+    private static boolean poll(long millis, BooleanSupplier level) throws InterruptedException {
+        for (long waited = 0; waited < millis; waited += POLL_MILLIS) {
+            if (level.getAsBoolean()) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return level.getAsBoolean();
+    }
+
+    /** Proposes an empty entry. */
+    void proposeEmptyEntry() {
+        var unused = propose(new byte[0]);
+    }
+
+    /** Proposes an entry and waits until this member has applied it. */
+    void append(String what, byte[] entry) throws ReplicationException, InterruptedException {
+        try {
+            Status status = propose(entry).get(STEP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            if (!status.isOk()) {
+                throw failure(what, status);
+            }
+        } catch (TimeoutException e) {
+            throw new ReplicationException(
+                    Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private CompletableFuture<Status> propose(byte[] entry) {
+        CompletableFuture<Status> applied = new CompletableFuture<>();
+        EngineNode.propose(
+                node,
+                new Task(
+                        ByteBuffer.wrap(entry),
+                        applied::complete,
+                        leadership.view().term()));
+        return applied;
+    }
+
+    private static ReplicationException failure(String what, Status status) {
+        Kind kind = status.getRaftError() == RaftError.EPERM ? Kind.LEADER_CHANGED : Kind.MEMBERSHIP;
+        return new ReplicationException(kind, what + ": " + status.getErrorMsg());
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorlite.raft;
+
+import io.quorlite.raft.log.Disk;
+import io.quorlite.raft.transport.AddressBook;
+import io.quorlite.raft.transport.Admission;
+import io.quorlite.raft.transport.PeerTransport;
+import io.quorlite.raft.transport.PeerTransportConfig;
+import io.quorlite.sofajraft.util.timer.Timer;
+import java.util.function.UnaryOperator;
+
+/**
+ * The environment of a member's Raft node, which simulations replace.
+ *
+ * @param disk stores the log and the vote
+ * @param timers wraps the real election, vote and step-down timers
+ */
+record RaftEnvironment(Disk disk, Transports transports, UnaryOperator<Timer> timers) {
+    static final RaftEnvironment REAL = new RaftEnvironment(Disk.local(), PeerTransport::new, UnaryOperator.identity());
+
+    /** Creates the peer transport of a member. */
+    interface Transports {
+        PeerTransport create(PeerTransportConfig config, AddressBook book, Admission admission);
+    }
+}

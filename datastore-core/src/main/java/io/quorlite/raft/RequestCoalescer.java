@@ -1,0 +1,95 @@
+package io.quorlite.raft;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coalesces concurrent requests into rounds, with one round in flight at a time. A caller that arrives during a round
+ * gets the result of the <em>next</em> round, because the current result may predate its request. Thread-safe; the lock
+ * is never held while a round starts or completes.
+ */
+final class RequestCoalescer<T> {
+    private final Supplier<CompletableFuture<T>> round;
+    private @Nullable CompletableFuture<T> inFlight; // the result of the round in flight
+    private @Nullable CompletableFuture<T> next; // shared by callers that arrived after that round began
+    private boolean running;
+
+    RequestCoalescer(Supplier<CompletableFuture<T>> round) {
+        this.round = round;
+    }
+
+    CompletableFuture<T> join() {
+        CompletableFuture<T> joined;
+        boolean starts;
+        synchronized (this) {
+            if (next == null) {
+                next = new CompletableFuture<>();
+            }
+            joined = next;
+            starts = !running;
+            running = true;
+        }
+        if (starts) {
+            runNext();
+        }
+        return joined;
+    }
+
+    /** Fails the round in flight with {@code reason}, which starts the next round. */
+    void failCurrent(Throwable reason) {
+        CompletableFuture<T> failed;
+        synchronized (this) {
+            failed = inFlight;
+        }
+        if (failed != null) {
+            failed.completeExceptionally(reason);
+        }
+    }
+
+    /**
+     * Starts rounds until one stays in flight or no caller is waiting. Loops, because a round may complete immediately.
+     */
+    private void runNext() {
+        while (true) {
+            CompletableFuture<T> asked;
+            synchronized (this) {
+                asked = next;
+                next = null;
+                inFlight = null;
+                if (asked == null) {
+                    running = false;
+                    return;
+                }
+            }
+            CompletableFuture<T> answer = start();
+            synchronized (this) {
+                inFlight = answer;
+            }
+            if (!answer.isDone()) {
+                answer.whenComplete((value, error) -> {
+                    finish(asked, value, error);
+                    runNext();
+                });
+                return;
+            }
+            answer.whenComplete((value, error) -> finish(asked, value, error));
+        }
+    }
+
+    private CompletableFuture<T> start() {
+        try {
+            return round.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static <T> void finish(CompletableFuture<T> asked, T value, @Nullable Throwable error) {
+        if (error == null) {
+            asked.complete(value);
+        } else {
+            asked.completeExceptionally(error);
+        }
+    }
+}

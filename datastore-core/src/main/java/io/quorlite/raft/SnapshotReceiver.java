@@ -1,0 +1,244 @@
+package io.quorlite.raft;
+
+import io.quorlite.raft.SnapshotDownload.Received;
+import io.quorlite.raft.engine.InstallGate;
+import io.quorlite.replication.Replica;
+import io.quorlite.replication.Replication.Installation;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Downloads a snapshot when the leader sends InstallSnapshot, and lets SOFAJRaft install it once it is complete.
+ * Thread-safe.
+ *
+ * <p>The leader's request waits without blocking a thread, and may be repeated or come from a new leader. The download
+ * continues in either case, even from a former leader, because everything that member applied is committed. If the
+ * leader has meanwhile compacted its log past the snapshot, its next request shows that. A newer snapshot is then
+ * downloaded, skipping the blocks that both have in common.
+ */
+final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
+    private static final long CLOSE_MILLIS_MAX = 5_000;
+    private static final long POLL_SECONDS = 60;
+    /** How long an unused staging file is kept, so that an interrupted download can resume from it. */
+    private static final long LEFTOVER_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    /**
+     * A pending request to install a snapshot, from a leader or from this member itself.
+     *
+     * @param ownCounts whether the request is also satisfied if the local database has already applied {@code index}
+     */
+    private record PendingRequest(SnapshotUri offered, long index, boolean ownCounts, PendingInstall turn) {}
+
+    private final Replica replica;
+    private final SnapshotDownload.Context context;
+    private final FatalFailures failures;
+    private @Nullable PendingRequest waiting; // all guarded by this
+    private @Nullable SnapshotDownload download;
+    private @Nullable Received ready;
+    private boolean installing;
+    private boolean closed;
+    private long usedNanos = System.nanoTime();
+    private CompletableFuture<Void> deletion =
+            CompletableFuture.completedFuture(null); // deletion of the staging file; no download starts meanwhile
+
+    SnapshotReceiver(Replica replica, SnapshotDownload.Context context, FatalFailures failures) {
+        this.replica = replica;
+        this.context = context;
+        this.failures = failures;
+    }
+
+    void deleteLeftovers(ScheduledExecutorService timer) {
+        var unused = timer.scheduleWithFixedDelay(
+                () -> deleteUnusedFor(LEFTOVER_NANOS_MAX), POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void requested(InstallSnapshotRequest request, PendingInstall turn) {
+        SnapshotUri offered;
+        try {
+            offered = SnapshotUri.parse(request.getUri());
+        } catch (IllegalArgumentException e) {
+            failures.log("received a malformed InstallSnapshot request", e);
+            turn.requestRetry();
+            return;
+        }
+        await(new PendingRequest(offered, request.getMeta().getLastIncludedIndex(), true, turn));
+    }
+
+    /**
+     * Downloads a snapshot from {@code offered} that contains {@code leastIndex} and passes it to {@code installation},
+     * regardless of the local applied index.
+     */
+    CompletableFuture<Void> fetch(SnapshotUri offered, long leastIndex, Installation installation) {
+        LocalInstall turn = new LocalInstall(installation);
+        await(new PendingRequest(offered, leastIndex, false, turn));
+        return turn.done;
+    }
+
+    private void await(PendingRequest next) {
+        PendingRequest replaced;
+        synchronized (this) {
+            replaced = waiting;
+            waiting = next;
+            if (download != null) {
+                download.offeredBy(next.offered().source());
+            }
+        }
+        if (replaced != null) {
+            replaced.turn().requestRetry(); // the new request supersedes it
+        }
+        proceed();
+    }
+
+    private void proceed() {
+        PendingInstall turn;
+        synchronized (this) {
+            usedNanos = System.nanoTime();
+            PendingRequest next = waiting;
+            if (next == null || installing || download != null || !deletion.isDone() || closed) {
+                return;
+            }
+            if (!isSatisfied(next)) {
+                ready = null;
+                SnapshotDownload begun = new SnapshotDownload(next.offered(), next.index(), context, this::ended);
+                begun.start(); // start first: if no thread can be created, the next request retries
+                download = begun;
+                return;
+            }
+            waiting = null;
+            installing = true;
+            turn = next.turn();
+        }
+        turn.install(this::installed);
+    }
+
+    private boolean isSatisfied(PendingRequest next) {
+        return (next.ownCounts() && replica.appliedIndex() >= next.index())
+                || (ready != null && ready.appliedIndex() >= next.index());
+    }
+
+    private void ended(@Nullable Received received) {
+        PendingRequest asked = null;
+        synchronized (this) {
+            download = null;
+            ready = received;
+            if (received == null || (waiting != null && waiting.ownCounts() && received.exact())) {
+                // The leader's request may be stale: the leader may have compacted its log past this snapshot, which
+                // its next request will show.
+                asked = waiting;
+                waiting = null;
+            }
+        }
+        if (asked != null) {
+            asked.turn().requestRetry();
+        }
+        proceed();
+    }
+
+    @Override
+    public synchronized @Nullable Received received(long index) {
+        return replica.appliedIndex() >= index ? null : ready;
+    }
+
+    private void installed() {
+        synchronized (this) {
+            installing = false;
+            if (ready != null && !Files.exists(ready.file())) {
+                ready = null; // the file has become the database
+                context.staged().resetProgress();
+            }
+        }
+        proceed();
+    }
+
+    /**
+     * Deletes the staging file if it has been unused for {@code nanos}. Deletes outside the lock, because a large file
+     * takes long and requests on the event loop wait for that lock.
+     */
+    void deleteUnusedFor(long nanos) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        synchronized (this) {
+            boolean unused = download == null && waiting == null && !installing && !closed;
+            if (!unused || System.nanoTime() - usedNanos < nanos) {
+                return;
+            }
+            ready = null;
+            deletion = begun;
+        }
+        try {
+            context.staged().delete();
+        } catch (IOException e) {
+            failures.log("cannot delete " + context.staged().file(), e);
+        } finally {
+            begun.complete(null);
+        }
+        proceed();
+    }
+
+    /** A snapshot installation that this member requested itself, which bypasses SOFAJRaft. */
+    private final class LocalInstall implements PendingInstall {
+        private final Installation installation;
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        LocalInstall(Installation installation) {
+            this.installation = installation;
+        }
+
+        @Override
+        public void install(Runnable over) {
+            Thread thread = new Thread(() -> run(over), "raft-fetched-database");
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        private void run(Runnable over) {
+            Path copy = context.staged().file();
+            try {
+                installation.install(copy);
+                over.run();
+                done.complete(null);
+            } catch (IOException | RuntimeException e) {
+                discard(copy);
+                over.run();
+                done.completeExceptionally(e);
+            }
+        }
+
+        private void discard(Path copy) {
+            try {
+                Files.deleteIfExists(copy);
+            } catch (IOException e) {
+                failures.log("cannot delete " + copy, e);
+            }
+        }
+
+        @Override
+        public void requestRetry() {
+            done.completeExceptionally(new ReplicationException(
+                    ReplicationException.Kind.TIMEOUT,
+                    "the snapshot download failed or was superseded; the request must be retried"));
+        }
+    }
+
+    void close() {
+        SnapshotDownload running;
+        CompletableFuture<Void> deleting;
+        synchronized (this) {
+            closed = true;
+            running = download;
+            deleting = deletion;
+        }
+        deleting.join(); // another process may own the directory after close
+        if (running != null) {
+            running.cancel();
+            running.join(CLOSE_MILLIS_MAX);
+        }
+    }
+}

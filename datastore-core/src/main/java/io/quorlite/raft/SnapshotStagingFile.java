@@ -1,0 +1,126 @@
+package io.quorlite.raft;
+
+import io.quorlite.files.DurableFile;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
+
+/**
+ * The staging file into which snapshots are downloaded. Content left by an earlier attempt is reused: a download of the
+ * same snapshot resumes, and for another snapshot or after a restart the blocks are compared by hash. Not thread-safe.
+ * Only tests extend this class.
+ */
+class SnapshotStagingFile {
+    static final String NAME = "received";
+    /** The file that holds the snapshot's expected size, in decimal, while the download is incomplete. */
+    static final String LENGTH = "received.length";
+
+    /** After a download, 1/{@code FREE_SHARE} of the snapshot's size must remain free. */
+    private static final int FREE_SHARE = 16;
+
+    private final Path staging;
+    private final Path file;
+    private long source;
+    private long copyId;
+    private long fetched; // the length of the prefix that matches the current snapshot
+
+    SnapshotStagingFile(Path staging) {
+        this.staging = staging;
+        this.file = staging.resolve(NAME);
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /** Starts or resumes the download of a snapshot. Returns the number of bytes already downloaded. */
+    long begin(long source, long copyId) {
+        if (this.source != source || this.copyId != copyId) {
+            this.source = source;
+            this.copyId = copyId;
+            fetched = 0;
+        }
+        return fetched;
+    }
+
+    /** Records that the file matches the current snapshot up to {@code offset}. */
+    void fetchedTo(long offset) {
+        fetched = offset;
+    }
+
+    /** Discards the download progress, so that the next download compares the file from the beginning. */
+    void resetProgress() {
+        source = 0;
+    }
+
+    void delete() throws IOException {
+        resetProgress();
+        Files.deleteIfExists(file);
+        Files.deleteIfExists(staging.resolve(LENGTH));
+    }
+
+    /** Publishes the snapshot's size for {@link SnapshotProgress}. */
+    void publishLength(long length) throws IOException {
+        Files.writeString(staging.resolve(LENGTH), Long.toString(length));
+    }
+
+    /**
+     * Checks the free disk space.
+     *
+     * @throws IOException if a snapshot of {@code length} bytes would fill the disk, which the rest of the member also
+     *     needs
+     */
+    void requireFreeSpace(long length) throws IOException {
+        long here = Files.exists(file) ? Files.size(file) : 0;
+        long free = freeBytes(staging);
+        if (free < length - here + length / FREE_SHARE) {
+            throw new IOException(
+                    "not enough disk space for a snapshot of " + length + " bytes: " + free + " bytes are free");
+        }
+    }
+
+    /**
+     * Returns the usable space of {@code directory}'s file system in bytes, or {@code Long.MAX_VALUE} if it reports a
+     * size of 0.
+     */
+    static long freeBytes(Path directory) {
+        File place = directory.toFile();
+        return place.getTotalSpace() == 0 ? Long.MAX_VALUE : place.getUsableSpace();
+    }
+
+    FileChannel open() throws IOException {
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    /** Truncates the file to {@code length} bytes and syncs it. */
+    void finish(FileChannel channel, long length) throws IOException {
+        channel.truncate(length);
+        channel.force(true);
+        Files.deleteIfExists(staging.resolve(LENGTH));
+        DurableFile.syncDirectory(staging);
+    }
+
+    /** Returns the blocks from {@code offset} to {@code end} that match the given {@link BlockHashes}. */
+    static BitSet matchingBlocks(FileChannel channel, long offset, long end, byte[] hashes) throws IOException {
+        BitSet same = new BitSet();
+        int blocks = Math.min(hashes.length / BlockHashes.BYTES, BlockHashes.count(end - offset));
+        for (int block = 0; block < blocks; block++) {
+            long at = offset + (long) block * BlockHashes.BLOCK_BYTES;
+            int length = (int) Math.min(BlockHashes.BLOCK_BYTES, end - at);
+            same.set(block, at + length <= channel.size() && BlockHashes.equal(channel, at, length, hashes, block));
+        }
+        return same;
+    }
+
+    static void write(FileChannel channel, ByteBuffer chunk, long offset) throws IOException {
+        long at = offset;
+        while (chunk.hasRemaining()) {
+            at += channel.write(chunk, at);
+        }
+    }
+}

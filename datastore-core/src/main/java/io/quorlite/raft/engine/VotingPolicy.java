@@ -1,0 +1,44 @@
+package io.quorlite.raft.engine;
+
+/**
+ * Restrictions on a member's part in elections beyond SOFAJRaft's rules, which assume that the log never loses entries.
+ * Called on event loops and timer threads; must not block.
+ */
+public interface VotingPolicy {
+    /** The policy that adds no restrictions to SOFAJRaft's rules. */
+    VotingPolicy UNRESTRICTED = new VotingPolicy() {
+        @Override
+        public boolean mayVoteFor(long lastTerm, long lastIndex) {
+            return true;
+        }
+
+        @Override
+        public boolean mayStand() {
+            return true;
+        }
+    };
+
+    /** Returns whether this member may vote for a candidate whose last entry has the given term and index. */
+    boolean mayVoteFor(long lastTerm, long lastIndex);
+
+    /** Returns whether this member may be a candidate. */
+    boolean mayStand();
+
+    /**
+     * Returns whether this member is the leader. A leader must not grant pre-votes; it steps down on its own if it
+     * loses its quorum. SOFAJRaft decides by the oldest response among the members that it considers alive, which can
+     * be long ago if one of them is restarting.
+     */
+    default boolean leads() {
+        return false;
+    }
+
+    /**
+     * Returns whether to grant a pre-vote to a candidate that this member does not know as a voter. SOFAJRaft rejects
+     * all such candidates, including one that was promoted while this member was down and is needed to elect any
+     * leader. This is safe because a pre-vote is not binding, and SOFAJRaft still decides the real vote.
+     */
+    default boolean grantsPreVoteToUnknown(long candidateId, long lastTerm, long lastIndex) {
+        return false;
+    }
+}

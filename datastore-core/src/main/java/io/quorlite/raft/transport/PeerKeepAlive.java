@@ -1,0 +1,88 @@
+package io.quorlite.raft.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
+
+/**
+ * Distinguishes a dead peer from an idle one: after one tick without data it requests a ping, and after several more it
+ * gives up. Confined to the connection's event loop.
+ *
+ * <p>It counts ticks, not time. After a pause of this process the loop first reads the data that has arrived, so the
+ * pause counts as one silent tick and does not time out all peers.
+ *
+ * <p>A ping queues behind all previously written data. A peer with a large backlog therefore gets more time, and the
+ * count restarts whenever the socket accepts more data. Otherwise a frame that is slow to transfer would break the
+ * connection every time it is sent.
+ */
+final class PeerKeepAlive {
+    /** The minimum number of bytes that even a slow peer is expected to read per tick. */
+    private static final int BYTES_PER_TICK = 512 << 10;
+
+    enum Verdict {
+        FINE,
+        ASK,
+        GONE
+    }
+
+    private final Channel channel;
+    private final boolean sendsPings;
+    private final int silentTicksMax;
+    private boolean received;
+    private boolean pinged;
+    private int silentTicks;
+    private long flushedAtLastSign;
+    private long unwrittenAtLastTick;
+
+    /**
+     * @param sendsPings whether to ping a silent peer, or only to wait for it
+     */
+    PeerKeepAlive(Channel channel, boolean sendsPings, int silentTicksMax) {
+        this.channel = channel;
+        this.sendsPings = sendsPings;
+        this.silentTicksMax = silentTicksMax;
+    }
+
+    void received() {
+        received = true;
+    }
+
+    /**
+     * Evaluates the activity since the last tick.
+     *
+     * @param flushedBytes the total size of the frames completely written to the socket
+     */
+    Verdict tick(long flushedBytes) {
+        long unwritten = unwritten();
+        boolean writing = unwritten != unwrittenAtLastTick;
+        unwrittenAtLastTick = unwritten;
+        if (received) {
+            received = false;
+            pinged = false;
+            silentTicks = 0;
+            flushedAtLastSign = flushedBytes;
+            return Verdict.FINE;
+        }
+        if (sendsPings && !pinged) {
+            pinged = true;
+            return Verdict.ASK;
+        }
+        if (writing) {
+            silentTicks = 0;
+            return Verdict.FINE;
+        }
+        silentTicks++;
+        long grantedTicks = (flushedBytes - flushedAtLastSign) / BYTES_PER_TICK;
+        return silentTicks >= silentTicksMax + grantedTicks ? Verdict.GONE : Verdict.FINE;
+    }
+
+    /** Returns a number that changes whenever the socket accepts bytes or new bytes are queued. */
+    private long unwritten() {
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        if (buffer == null) {
+            return 0;
+        }
+        long rest = buffer.current() instanceof ByteBuf head ? head.readableBytes() : 0;
+        return buffer.totalPendingWriteBytes() + rest;
+    }
+}

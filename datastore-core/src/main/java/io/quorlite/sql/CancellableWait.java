@@ -1,0 +1,42 @@
+package io.quorlite.sql;
+
+import org.jspecify.annotations.Nullable;
+
+/** A blocking wait of a session that another thread can cancel. Thread-safe. */
+final class CancellableWait {
+    private @Nullable Thread waiting; // guarded by this, as is the next field
+    private boolean cancelled;
+
+    /**
+     * A blocking operation. If its thread is interrupted, it must fail with {@link SqlFailure.Kind#CANCELLED} and leave
+     * the interrupt flag set.
+     */
+    interface Wait {
+        void run() throws SqlFailure;
+    }
+
+    void run(Wait wait) throws SqlFailure {
+        synchronized (this) {
+            waiting = Thread.currentThread();
+        }
+        try {
+            wait.run();
+        } finally {
+            synchronized (this) {
+                waiting = null;
+                if (cancelled) {
+                    cancelled = false;
+                    Thread.interrupted(); // clear the interrupt, which was meant only for the wait
+                }
+            }
+        }
+    }
+
+    /** Interrupts the waiting thread, if there is one. */
+    synchronized void cancel() {
+        if (waiting != null && !cancelled) {
+            cancelled = true;
+            waiting.interrupt();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.CommitGroup;
+
+/** The interface through which commit groups are proposed to the Raft log. */
+public interface CommitGroupLog {
+    /**
+     * Proposes a commit group without blocking. If it is committed, it is delivered to {@link SqlDatabases#apply}.
+     *
+     * @param term the term in which this member built the group; in an entry of any other term the group must have no
+     *     effect
+     * @param lost run once it is certain that the group will never be committed; may run on any thread, even within
+     *     this call
+     */
+    void propose(CommitGroup round, long term, Runnable lost);
+}

@@ -1,0 +1,17 @@
+package io.quorlite.sql;
+
+/**
+ * The applied position of a database, stored in its file in the same transaction as the data.
+ *
+ * @param sequence the sequence number of the last applied commit group
+ * @param hash the running hash of all results so far
+ * @param appliedIndex the index of that commit group's log entry
+ * @param appliedTerm the term of that entry
+ */
+record CommitGroupPosition(long sequence, long hash, long appliedIndex, long appliedTerm) {
+    static final CommitGroupPosition START = new CommitGroupPosition(0, 0, 0, 0);
+
+    CommitGroupPosition next(long resultHash, long index, long term) {
+        return new CommitGroupPosition(sequence + 1, resultHash, index, term);
+    }
+}

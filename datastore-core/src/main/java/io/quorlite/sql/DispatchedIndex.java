@@ -1,0 +1,52 @@
+package io.quorlite.sql;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The log index up to which all entries have been dispatched to the SQL databases. Threads can wait for it to advance.
+ * Every batch of key-value entries advances it too, so an update takes no lock unless a thread is waiting. Thread-safe.
+ */
+final class DispatchedIndex {
+    private volatile long index;
+    private volatile int waiting; // number of waiting threads; written under the lock of this
+
+    long get() {
+        return index;
+    }
+
+    /** Sets the index. It decreases only when the log is replayed from an earlier entry. */
+    void set(long reached) {
+        index = reached;
+        if (waiting > 0) { // a later waiter checks the index before it blocks
+            wake();
+        }
+    }
+
+    /** Wakes all waiting threads so that they recheck their conditions. */
+    synchronized void wake() {
+        notifyAll();
+    }
+
+    /**
+     * Waits until the index reaches {@code wanted}, the deadline {@code endNanos} passes, or {@code over} is true after
+     * a {@link #wake}.
+     */
+    void await(long wanted, BooleanSupplier over, long endNanos) throws InterruptedException {
+        if (index >= wanted) {
+            return;
+        }
+        synchronized (this) {
+            waiting++;
+            try {
+                for (long left = endNanos - System.nanoTime();
+                        index < wanted && !over.getAsBoolean() && left > 0;
+                        left = endNanos - System.nanoTime()) {
+                    TimeUnit.NANOSECONDS.timedWait(this, left);
+                }
+            } finally {
+                waiting--;
+            }
+        }
+    }
+}

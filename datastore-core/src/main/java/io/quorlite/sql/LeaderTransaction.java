@@ -1,0 +1,300 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.SqlStatement;
+import io.quorlite.command.SqlStatement.SessionState;
+import io.quorlite.command.SqlTransaction;
+import io.quorlite.command.SqlValue;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.sql.StatementTraits.Role;
+import io.quorlite.sql.StatementTraits.Rowid;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's transaction on the leader's write connection. It records its writing statements, so that followers can
+ * apply them and the leader can replay them after a rollback of the commit group. Not thread-safe.
+ */
+final class LeaderTransaction implements TransactionTranscript.StatementExecutor {
+    static final int STATEMENTS_MAX = 100_000;
+    static final long BYTES_MAX = 8 << 20;
+
+    /** Makes virtual tables write what they buffer. The transaction's own savepoint releases this one. */
+    private static final SqlStatement FLUSH =
+            new SqlStatement("SAVEPOINT " + CommitGroupTable.NAME + "_flush", 0, false, 0, null, 0, List.of());
+
+    private final SqlWriter writer;
+    private final OpenCommitGroup group;
+    private final long seed;
+    private final List<SqlStatement> recorded = new ArrayList<>();
+    private final Set<String> texts = new HashSet<>(); // distinct SQL strings; the log entry stores each once
+    private TransactionRun run;
+    private long hash;
+    private SessionState memory;
+    private long bytes;
+    private boolean changed;
+    private boolean changedSchema;
+    private boolean over;
+    private boolean wroteVirtualTable;
+
+    LeaderTransaction(SqlWriter writer, OpenCommitGroup group, long seed, SessionState memory) throws SQLException {
+        this.writer = writer;
+        this.group = group;
+        this.seed = seed;
+        this.memory = memory;
+        this.run = TransactionRun.begin(writer, group.hash(), seed, group.timeMillis(), recorded);
+        this.hash = run.hash();
+    }
+
+    @Override
+    public StatementTraits traits(String sql) throws SqlFailure {
+        return writer.traits(sql);
+    }
+
+    /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next statement. */
+    SessionState memory() {
+        return memory;
+    }
+
+    /** Returns whether a constraint with {@code OR ROLLBACK} has rolled back this transaction. */
+    boolean isRolledBack() {
+        return over;
+    }
+
+    /** Returns whether the transaction has changes to replicate. */
+    boolean hasChanged() {
+        return changed;
+    }
+
+    /**
+     * Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements.
+     */
+    boolean hasChangedSchema() {
+        return changedSchema;
+    }
+
+    /** Returns whether a virtual table may have buffered rows, which any later statement can make it write. */
+    boolean hasWrittenVirtualTable() {
+        return wroteVirtualTable;
+    }
+
+    SqlTransaction recorded() {
+        return new SqlTransaction(seed, recorded);
+    }
+
+    /** Returns the approximate size of the transaction in the log entry. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns the running hash of all results up to and including this transaction's last statement. */
+    long hash() {
+        return hash;
+    }
+
+    /** Replays the recorded statements after the commit group, or this transaction's savepoint, was rolled back. */
+    void replay() throws SQLException {
+        run = TransactionRun.begin(writer, group.hash(), seed, group.timeMillis(), recorded);
+        group.requireSame(run.hash(), hash);
+    }
+
+    Description describe(String sql) throws SqlFailure {
+        return writer.describe(sql);
+    }
+
+    /**
+     * Runs a statement, and records it for replication if it writes.
+     *
+     * @throws SqlFailure if the statement fails; the transaction continues without it unless {@link #isRolledBack} is true
+     */
+    @Override
+    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        if (over) {
+            throw SqlFailure.ended(); // its savepoint is gone, so a statement could not be rolled back
+        }
+        if (traits.role() == Role.ANALYZE_ALL) {
+            return analyzeAll(nowMillis, ordinal);
+        }
+        writer.requireParameters(traits, parameters);
+        try {
+            return traits.isReplicated()
+                    ? change(traits, parameters, nowMillis)
+                    : query(traits, parameters, nowMillis, ordinal);
+        } catch (SQLException e) {
+            throw rebuildAfter(SqliteError.of(e));
+        } catch (SessionMemory.LimitException e) {
+            if (traits.isReplicated()) {
+                group.rebuild();
+            }
+            throw writer.isDiscarding() ? SqlFailure.cancelled() : e.failure();
+        }
+    }
+
+    /** Rebuilds the commit group without the statement that failed, and returns the failure for the client. */
+    private SqlFailure rebuildAfter(SqliteError error) {
+        SqlFailure limit = writer.limits().explain(error);
+        group.rebuild();
+        // If the group is being discarded, no statement may follow: after a rollback by SQLite it would be
+        // autocommitted.
+        if (limit != null && !writer.isDiscarding()) {
+            return limit;
+        }
+        return error.isInterrupt() || writer.isDiscarding() ? SqlFailure.cancelled() : error.failure();
+    }
+
+    /**
+     * Makes virtual tables write what they buffer, as the last statement of this transaction. A full-text index would otherwise write during the next
+     * transaction or the commit, where an error is no longer this client's alone. The statement is replicated, so all members write at the same point.
+     *
+     * @throws SqlFailure if a virtual table cannot write; the caller must roll this transaction back
+     */
+    void flush() throws SqlFailure {
+        if (!wroteVirtualTable || !changed) {
+            return;
+        }
+        SqliteError error;
+        try {
+            error = run(FLUSH, RowSink.DISCARD, SqlWriter.VALUE_BYTES_MAX).error();
+        } catch (SQLException e) {
+            error = SqliteError.of(e);
+        }
+        if (error != null) {
+            throw rebuildAfter(error);
+        }
+        recorded.add(FLUSH);
+        hash = run.hash();
+        bytes += FLUSH.bytes() + SqlStatement.textBytes(FLUSH.text());
+    }
+
+    private SqlResult analyzeAll(long nowMillis, int ordinal) throws SqlFailure {
+        for (String table : writer.tables()) {
+            execute(writer.traits("ANALYZE main." + table), List.of(), nowMillis, ordinal);
+        }
+        return new SqlResult(null, 0, memory.lastRowid());
+    }
+
+    private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SQLException, SqlFailure {
+        writer.restoreSessionState(traits.asksSession() ? memory : null);
+        writer.context().setForQuery(nowMillis, SeededRandom.ofQuery(seed, ordinal));
+        RowSink.Buffer answers = new RowSink.Buffer(writer.limits().account());
+        writer.limits().begin(traits.valueBytesMax());
+        writer.setInterruptible(true);
+        try {
+            writer.run(traits.sql(), parameters, answers);
+        } catch (SQLException e) {
+            SqliteError error = SqliteError.of(e);
+            if (error.isMachineSpecific()) {
+                throw e;
+            }
+            throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure);
+        } finally {
+            writer.setInterruptible(false);
+            writer.limits().end();
+        }
+        if (answers.isTooLarge()) {
+            throw RowSink.Buffer.tooLarge();
+        }
+        return new SqlResult(answers.rows(), 0, memory.lastRowid());
+    }
+
+    private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
+            throws SQLException, SqlFailure {
+        if (traits.defersConstraints() && !group.makeExclusive()) {
+            throw new SqlFailure(
+                    SqlFailure.Kind.ALONE, "a transaction with deferred constraints needs its own commit group");
+        }
+        if (traits.rowid() == Rowid.DEPENDS) {
+            writer.restoreSessionState(memory); // only on the leader: followers never read the resulting rowid
+        }
+        long delayMillis = nowMillis - group.timeMillis();
+        SessionState recalled = traits.asksSession() ? memory : null;
+        SqlStatement statement = new SqlStatement(
+                traits.sql(), delayMillis, traits.counts(), traits.timeless(), recalled, 0, parameters);
+        long cost = cost(statement);
+        RowSink.Buffer answers = new RowSink.Buffer(writer.limits().account());
+        TransactionRun.Outcome ended = run(statement, answers, traits.valueBytesMax());
+        SqliteError error = ended.error();
+        SqlFailure limit = error == null ? null : writer.limits().explain(error);
+        if (limit != null) {
+            group.rebuild(); // the statement must stay out of the log: other members would run it without the limit
+            throw writer.isDiscarding() ? SqlFailure.cancelled() : limit;
+        }
+        if (error != null && ended.undidAll()) {
+            over = true;
+            memory = new SessionState(memory.lastRowid(), traits.counts() ? 0 : memory.changes());
+            group.rebuild();
+            throw error.failure();
+        }
+        SessionState after = traits.counts() ? after(traits, ended) : memory;
+        refuse(answers, after);
+        record(traits, statement, error, cost);
+        memory = after;
+        if (error != null) {
+            throw error.failure();
+        }
+        return new SqlResult(answers.rows(), ended.changes(), memory.lastRowid());
+    }
+
+    /** Returns how many bytes a statement adds to the log entry. Throws if the transaction would exceed its limits. */
+    private long cost(SqlStatement statement) throws SqlFailure {
+        long cost =
+                statement.bytes() + (texts.contains(statement.text()) ? 0 : SqlStatement.textBytes(statement.text()));
+        if (bytes + cost > BYTES_MAX || recorded.size() >= STATEMENTS_MAX) {
+            throw new SqlFailure(
+                    SqlFailure.Kind.TOO_LARGE,
+                    "the transaction exceeds the limit of " + STATEMENTS_MAX + " write statements or " + BYTES_MAX
+                            + " bytes, including parameters; commit more often, or use smaller batches");
+        }
+        return cost;
+    }
+
+    private TransactionRun.Outcome run(SqlStatement statement, RowSink answers, int valueBytesMax) throws SQLException {
+        writer.limits().begin(valueBytesMax);
+        writer.setInterruptible(true);
+        try {
+            return run.run(statement, answers);
+        } finally {
+            writer.setInterruptible(false);
+            writer.limits().end();
+        }
+    }
+
+    private SessionState after(StatementTraits traits, TransactionRun.Outcome ended) throws SQLException {
+        boolean sameRowid = traits.rowid() == Rowid.STAYS || ended.changes() == 0;
+        return new SessionState(sameRowid ? memory.lastRowid() : writer.lastRowid(), ended.changes());
+    }
+
+    /**
+     * Rolls back and rejects the last statement if it inserted the largest possible rowid or its result is too large.
+     */
+    private void refuse(RowSink.Buffer answers, SessionState after) throws SQLException, SqlFailure {
+        boolean lastOfAll = after.lastRowid() == Long.MAX_VALUE && memory.lastRowid() != Long.MAX_VALUE;
+        if (lastOfAll || answers.isTooLarge()) {
+            group.rebuild(); // the whole group: ROLLBACK TO does not restore whether constraints are deferred
+            throw lastOfAll
+                    ? SqlFailure.refused(
+                            "cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"
+                                    + " choose random rowids, which would differ between members")
+                    : RowSink.Buffer.tooLarge();
+        }
+    }
+
+    private void record(StatementTraits traits, SqlStatement statement, @Nullable SqliteError error, long cost) {
+        recorded.add(error == null ? statement : statement.failedWith(error.code()));
+        hash = run.hash();
+        bytes += cost;
+        texts.add(statement.text());
+        wroteVirtualTable |= traits.writesVirtualTable();
+        changed |= traits.role() == Role.WRITE && (error == null || traits.mayFailHalfway());
+        if (traits.changesSchema() || traits.role() == Role.SAVEPOINT) { // ROLLBACK TO may have undone a schema change
+            writer.schemaChanged();
+            changedSchema = true;
+        }
+    }
+}

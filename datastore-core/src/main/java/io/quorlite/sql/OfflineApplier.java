@@ -1,0 +1,97 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.CommandCodec;
+import io.quorlite.command.CommitGroup;
+import io.quorlite.command.Proposal;
+import io.quorlite.jdbc.session.LargeStack;
+import io.quorlite.sql.SqlDatabase.Environment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the remaining commit groups in a stopped member's Raft log to its SQL databases, before the log is discarded.
+ * Not thread-safe.
+ */
+public final class OfflineApplier implements AutoCloseable {
+    private final Map<Long, Long> expectedCounts;
+    private final SqlDatabases databases;
+    private final long completeIndex;
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+    /**
+     * Opens the databases.
+     *
+     * @param directory the directory that contains the databases
+     * @param expectedCounts the number of commit groups that each database should have applied at {@code index}, by database
+     *     id
+     */
+    public OfflineApplier(Path directory, Map<Long, Long> expectedCounts, long index) throws IOException {
+        this.expectedCounts = expectedCounts;
+        databases = new SqlDatabases(
+                directory,
+                new Environment(
+                        (round, term, lost) -> lost.run(),
+                        1,
+                        1,
+                        () -> 0,
+                        () -> 0,
+                        () -> null,
+                        Runnable::run,
+                        failure::set));
+        completeIndex = databases.begin(expectedCounts, index);
+    }
+
+    /**
+     * Returns the log index up to which all databases are complete. It is the constructor's {@code index} if none is
+     * lagging.
+     */
+    public long completeIndex() {
+        return completeIndex;
+    }
+
+    /** Applies the commit groups in a log entry. Must be called in log order. */
+    public void apply(long index, long term, byte[] entry) throws IOException {
+        for (Proposal proposal : CommandCodec.decode(entry)) {
+            CommitGroup round = CommitGroup.in(proposal.command(), term);
+            if (round != null) {
+                LargeStack.run(() -> databases.apply(round, entry.length, index, term));
+            }
+        }
+        databases.dispatched(index);
+        Throwable failed = failure.get();
+        if (failed != null) {
+            throw new IOException("cannot apply the Raft log to an SQL database", failed);
+        }
+        if (!databases.paused().isEmpty()) {
+            throw new IOException(
+                    "cannot apply log entry " + index + " to an SQL database; see the previous error in the log");
+        }
+    }
+
+    /**
+     * Returns, by database id, the number of applied commit groups of each database in which it differs from the
+     * expected number. Omits databases that have applied none.
+     */
+    public SortedMap<Long, Long> mismatchedCounts() {
+        SortedMap<Long, Long> miscounted = new TreeMap<>();
+        expectedCounts.forEach((id, count) -> {
+            SqlDatabase database = databases.get(id);
+            long had = database == null ? 0 : database.commitGroupCount();
+            if (had > 0 && had != count) {
+                miscounted.put(id, had);
+            }
+        });
+        return miscounted;
+    }
+
+    /** Closes the databases. All applied changes are durable when this method returns. */
+    @Override
+    public void close() {
+        databases.close();
+    }
+}

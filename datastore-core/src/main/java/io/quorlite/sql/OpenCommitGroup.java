@@ -1,0 +1,225 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.CommitGroup;
+import io.quorlite.command.SqlStatement.SessionState;
+import io.quorlite.command.SqlTransaction;
+import io.quorlite.jdbc.session.LargeStack;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit group that the leader is building: finished transactions and at most one open transaction, all within one
+ * SQLite transaction. It is committed locally once its log entry is committed, and otherwise rolled back. Not
+ * thread-safe.
+ */
+final class OpenCommitGroup {
+    static final int TRANSACTIONS_MAX = 256;
+    static final long BYTES_MAX = 1 << 20;
+
+    /**
+     * The maximum number of transactions that may join the group and change nothing, since they delay the finished
+     * ones.
+     */
+    static final int EMPTY_TRANSACTIONS_MAX = 32;
+
+    /**
+     * The execution time after which the group admits no more transactions, since interrupting one of them replays the
+     * whole group.
+     */
+    private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final SqlWriter writer;
+    private final long database;
+    private final CommitGroupPosition base;
+    private final long timeMillis;
+    private final List<SqlTransaction> finished = new ArrayList<>();
+    private final boolean foreignKeysOff;
+    private boolean exclusive;
+    private long hash;
+    private long bytes;
+    private long nanos;
+    private int emptyTransactions;
+    private @Nullable LeaderTransaction current;
+
+    private OpenCommitGroup(
+            SqlWriter writer,
+            long database,
+            CommitGroupPosition base,
+            long timeMillis,
+            boolean exclusive,
+            boolean foreignKeysOff) {
+        this.writer = writer;
+        this.database = database;
+        this.base = base;
+        this.timeMillis = timeMillis;
+        this.exclusive = exclusive;
+        this.foreignKeysOff = foreignKeysOff;
+        this.hash = base.hash();
+    }
+
+    /**
+     * Begins a commit group on top of {@code base}.
+     *
+     * @param withoutKeys whether foreign keys are not enforced; such a group holds only one transaction
+     */
+    static OpenCommitGroup begin(
+            SqlWriter writer, long database, CommitGroupPosition base, long timeMillis, boolean withoutKeys)
+            throws SQLException {
+        writer.begin(withoutKeys);
+        return new OpenCommitGroup(
+                writer, database, base, timeMillis, withoutKeys || writer.hasDeferredKeys(), withoutKeys);
+    }
+
+    /** Returns the leader's wall-clock time at the start of the group. */
+    long timeMillis() {
+        return timeMillis;
+    }
+
+    /** Returns the hash of all results up to and including the last finished transaction. */
+    long hash() {
+        return hash;
+    }
+
+    /** Returns whether the group admits no more transactions. */
+    boolean isFull() {
+        return exclusive
+                || size() >= TRANSACTIONS_MAX
+                || bytes >= BYTES_MAX
+                || nanos >= NANOS_MAX
+                || emptyTransactions >= EMPTY_TRANSACTIONS_MAX;
+    }
+
+    /** Adds to the group's total execution time. */
+    void addExecutionTime(long workNanos) {
+        nanos += workNanos;
+    }
+
+    int size() {
+        return finished.size();
+    }
+
+    /**
+     * Returns whether the group is limited to one transaction, for example because constraints are deferred to the
+     * commit.
+     */
+    boolean isExclusive() {
+        return exclusive;
+    }
+
+    /** Returns whether foreign keys are not enforced in this group. */
+    boolean isForeignKeysOff() {
+        return foreignKeysOff;
+    }
+
+    /** Limits the group to the current transaction. Returns false if it already has a finished transaction. */
+    boolean makeExclusive() {
+        exclusive |= finished.isEmpty();
+        return exclusive;
+    }
+
+    LeaderTransaction begin(long seed, SessionState memory) throws SQLException {
+        if (current != null || exclusive && !finished.isEmpty()) {
+            throw new IllegalStateException("the commit group cannot accept another transaction");
+        }
+        LeaderTransaction begun = new LeaderTransaction(writer, this, seed, memory);
+        current = begun;
+        return begun;
+    }
+
+    /** Finishes the current transaction, and adds it to the group if it changed anything. */
+    void finish() throws SQLException {
+        LeaderTransaction done = takeCurrent();
+        if (writer.isDiscarding()) {
+            return;
+        }
+        if (!done.hasChanged()) {
+            emptyTransactions += finished.isEmpty() ? 0 : 1;
+            writer.undo();
+            return;
+        }
+        writer.release();
+        finished.add(done.recorded());
+        hash = done.hash();
+        bytes += done.bytes();
+    }
+
+    /** Rolls back the current transaction. */
+    void abandon() throws SQLException {
+        LeaderTransaction undone = takeCurrent();
+        if (writer.isDiscarding()) {
+            return; // the whole group is about to be rolled back, if SQLite has not done so already
+        }
+        emptyTransactions += finished.isEmpty() ? 0 : 1;
+        if (!undone.isRolledBack()) {
+            writer.undo();
+        }
+        if (undone.hasChangedSchema()) {
+            writer.schemaChanged();
+        }
+    }
+
+    private LeaderTransaction takeCurrent() {
+        LeaderTransaction taken = current;
+        if (taken == null) {
+            throw new IllegalStateException("the commit group has no open transaction");
+        }
+        current = null;
+        return taken;
+    }
+
+    /**
+     * Replays the whole group after SQLite has, or may have, rolled it back. An interrupted statement rolls back the
+     * work of all transactions in the group.
+     */
+    void rebuild() {
+        if (writer.isDiscarding()) {
+            return; // the whole group is about to be rolled back
+        }
+        writer.stack().invalidate(); // the statement that failed may have unloaded the schema
+        LargeStack.run(this::replay);
+    }
+
+    private void replay() {
+        try {
+            writer.rollback();
+            writer.begin(foreignKeysOff);
+            requireSame(TransactionRun.all(writer, base.hash(), timeMillis, finished), hash);
+            if (current != null && !current.isRolledBack()) {
+                current.replay();
+            }
+        } catch (SQLException e) {
+            throw new ReplayException(e);
+        }
+    }
+
+    void requireSame(long repeated, long before) {
+        if (repeated != before) {
+            throw new ReplayException(new SQLException("replayed statements gave different results"));
+        }
+    }
+
+    /** A failure to rebuild the commit group after a rollback. Nothing of the group was proposed, so it can be discarded. */
+    static final class ReplayException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final SQLException reason;
+
+        ReplayException(SQLException reason) {
+            super("cannot replay the open commit group", reason);
+            this.reason = reason;
+        }
+
+        SQLException reason() {
+            return reason;
+        }
+    }
+
+    /** Returns the command that replicates the finished transactions. */
+    CommitGroup toCommand() {
+        return new CommitGroup(
+                database, base.sequence() + 1, base.hash(), hash, exclusive, foreignKeysOff, timeMillis, finished);
+    }
+}

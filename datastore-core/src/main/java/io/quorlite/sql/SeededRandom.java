@@ -1,0 +1,42 @@
+package io.quorlite.sql;
+
+/**
+ * The SplitMix64 random number generator (Steele, Lea, Flood 2014). A seed gives the same sequence on every member and
+ * JDK. Not thread-safe, and not cryptographically secure.
+ */
+final class SeededRandom {
+    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+    private long state;
+
+    SeededRandom(long seed) {
+        this.state = seed;
+    }
+
+    /**
+     * Returns the generator for one replicated statement. Its sequence is independent of how many numbers earlier
+     * statements used.
+     */
+    static SeededRandom ofStatement(long seed, int ordinal) {
+        return new SeededRandom(mixed(seed ^ mixed(ordinal)));
+    }
+
+    /**
+     * Returns the generator for a query in a transaction. Queries are not replicated, so they use a separate sequence.
+     */
+    static SeededRandom ofQuery(long seed, int ordinal) {
+        return ofStatement(~seed, ordinal);
+    }
+
+    long next() {
+        state += GOLDEN;
+        return mixed(state);
+    }
+
+    /** Mixes the bits of {@code value}, so that flipping one input bit flips about half of the output bits. */
+    static long mixed(long value) {
+        long z = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
+        z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
+        return z ^ z >>> 31;
+    }
+}

@@ -1,0 +1,248 @@
+package io.quorlite.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The properties of a statement and its triggers, derived from the bytecode that {@code EXPLAIN} lists. The bytecode is
+ * authoritative, whereas an SQL parser of our own could not keep up with SQLite.
+ */
+final class StatementAnalysis {
+    private static final int MAIN = 0;
+    private static final int TEMP = 1;
+
+    /** The operand value for the conflict resolution {@code FAIL}, in instructions that check a constraint. */
+    private static final int FAIL = 3;
+
+    /** The number of the schema version cookie, as an operand of {@code SetCookie}. */
+    private static final int SCHEMA_COOKIE = 1;
+
+    /** The {@code Insert} flag for an insertion that sets {@code last_insert_rowid()}. */
+    private static final int SETS_ROWID = 0x20;
+
+    /** The {@code Insert} flag for an insertion that is part of an update. */
+    private static final int IS_UPDATE = 0x04;
+
+    /** Functions whose result is a number or a short text. */
+    private static final Set<String> SMALL_RESULTS = Set.of(
+            "abs",
+            "avg",
+            "count",
+            "current_date",
+            "current_time",
+            "current_timestamp",
+            "date",
+            "datetime",
+            "glob",
+            "instr",
+            "julianday",
+            "length",
+            "like",
+            "random",
+            "round",
+            "sum",
+            "time",
+            "total",
+            "typeof",
+            "unixepoch",
+            "uuid");
+
+    /** A register, or a column of a cursor, in the statement's program or a trigger's. */
+    private record Place(int program, int cursor, int index) {}
+
+    private static final int NO_CURSOR = -1;
+
+    private final Set<Place> computed = new HashSet<>();
+    private final Map<Place, Place> firstCopies = new HashMap<>();
+    private int programs;
+    private boolean setsRowid;
+    private boolean updatesRows;
+    private boolean writes;
+    private boolean writesTemp;
+    private boolean changesSchema;
+    private boolean mayFail;
+    private boolean writesVirtual;
+    private boolean reachesVirtual;
+    private boolean vacuum;
+    private boolean vacuumInto;
+    private @Nullable String savepoint;
+    private StatementTraits.@Nullable Role ends;
+    private final Set<String> functions = new TreeSet<>();
+    private final Set<String> pureFunctions = new TreeSet<>();
+
+    private StatementAnalysis() {}
+
+    /** Analyzes a statement with {@code EXPLAIN}, without running it. */
+    static StatementAnalysis of(Connection connection, String sql) throws SQLException {
+        StatementAnalysis program = new StatementAnalysis();
+        try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + sql);
+                ResultSet instruction = explain.executeQuery()) {
+            while (instruction.next()) {
+                program.countValues(instruction);
+                program.add(
+                        instruction.getString(2),
+                        instruction.getInt(3),
+                        instruction.getInt(4),
+                        instruction.getString(6),
+                        instruction.getInt(7));
+            }
+        }
+        return program;
+    }
+
+    private void add(String opcode, int p1, int p2, @Nullable String p4, int p5) {
+        switch (opcode) {
+            case "Transaction" -> {
+                writes |= p1 == MAIN && p2 > 0;
+                writesTemp |= p1 == TEMP && p2 > 0;
+            }
+            case "Init" -> programs++; // the statement's program comes first, then those of its triggers
+            case "Insert" -> {
+                setsRowid |= programs == 1 && (p5 & SETS_ROWID) != 0;
+                updatesRows |= programs == 1 && (p5 & IS_UPDATE) != 0;
+            }
+            case "Function" -> functions.add(name(p4));
+            case "PureFunc" -> pureFunctions.add(name(p4));
+            case "Halt", "HaltIfNull" -> fails(p2);
+            case "VUpdate" -> {
+                writesVirtual |= programs == 1 && p1 != 0;
+                reachesVirtual = true;
+                fails(p5);
+            }
+            case "SetCookie" -> changesSchema |= p2 == SCHEMA_COOKIE;
+            case "LoadAnalysis", "ParseSchema", "Expire" -> changesSchema = true;
+            case "Savepoint" -> savepoint = p4;
+            case "AutoCommit" ->
+                ends = p1 == 0
+                        ? StatementTraits.Role.BEGIN
+                        : p2 == 0 ? StatementTraits.Role.COMMIT : StatementTraits.Role.ROLLBACK;
+            case "Vacuum" -> {
+                vacuum = true;
+                vacuumInto = p2 > 0;
+            }
+            default -> {} // the other opcodes change nothing, or only rows
+        }
+    }
+
+    private void countValues(ResultSet instruction) throws SQLException {
+        switch (instruction.getString(2)) {
+            case "Function", "PureFunc", "AggStep" -> {
+                if (!SMALL_RESULTS.contains(name(instruction.getString(6)))) {
+                    computed.add(register(instruction.getInt(5)));
+                }
+            }
+            case "Concat" -> computed.add(register(instruction.getInt(5)));
+            case "Column", "VColumn" ->
+                copied(
+                        new Place(programs, instruction.getInt(3), instruction.getInt(4)),
+                        register(instruction.getInt(5)));
+            case "Copy" -> {
+                for (int i = instruction.getInt(5); i >= 0; i--) {
+                    copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i));
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private Place register(int index) {
+        return new Place(programs, NO_CURSOR, index);
+    }
+
+    /** The first copies of a row's columns are together no larger than the row, so only further copies count. */
+    private void copied(Place from, Place to) {
+        if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
+            computed.add(to);
+        }
+    }
+
+    /** Returns how many values of any length the program may compute or duplicate and hold at the same time. */
+    int computedValues() {
+        return computed.size();
+    }
+
+    private void fails(int how) {
+        mayFail |= how == FAIL;
+    }
+
+    /** Strips the argument count from a function operand: {@code date(1)} becomes {@code date}. */
+    private static String name(@Nullable String function) {
+        String text = String.valueOf(function);
+        int end = text.indexOf('(');
+        return end < 0 ? text : text.substring(0, end);
+    }
+
+    /** Returns whether the statement always sets {@code last_insert_rowid()} if it changes a row. */
+    boolean setsRowid() {
+        return setsRowid && !updatesRows;
+    }
+
+    /** Returns whether the statement sets {@code last_insert_rowid()} only for some data, as an upsert does. */
+    boolean maySetRowid() {
+        return setsRowid && updatesRows || writesVirtual;
+    }
+
+    /** Returns whether the statement writes to the main database's rows or schema. */
+    boolean writes() {
+        return writes;
+    }
+
+    /** Returns whether the statement or one of its triggers writes to a virtual table. */
+    boolean writesVirtualTable() {
+        return reachesVirtual;
+    }
+
+    boolean writesTemp() {
+        return writesTemp;
+    }
+
+    boolean changesSchema() {
+        return changesSchema;
+    }
+
+    boolean mayFail() {
+        return mayFail;
+    }
+
+    boolean isVacuum() {
+        return vacuum;
+    }
+
+    boolean isVacuumInto() {
+        return vacuumInto;
+    }
+
+    /** Returns the savepoint name, or null if this is not a savepoint statement. */
+    @Nullable String savepoint() {
+        return savepoint;
+    }
+
+    /**
+     * Returns whether the statement is a {@code BEGIN}, {@code COMMIT} or {@code ROLLBACK}, as a role; null for any
+     * other.
+     */
+    StatementTraits.@Nullable Role transactionRole() {
+        return ends;
+    }
+
+    /** Returns whether the statement calls the function, directly or through a trigger, view, index or constraint. */
+    boolean calls(String function) {
+        return functions.contains(function) || pureFunctions.contains(function);
+    }
+
+    /**
+     * Returns whether the function is called, and only from indexes, checks or generated columns, whose values must not
+     * depend on the time.
+     */
+    boolean callsOnlyPure(String function) {
+        return pureFunctions.contains(function) && !functions.contains(function);
+    }
+}

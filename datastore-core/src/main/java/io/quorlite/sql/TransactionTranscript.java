@@ -1,0 +1,185 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.SqlStatement;
+import io.quorlite.command.SqlStatement.SessionState;
+import io.quorlite.command.SqlValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements of a client's transaction, and a hash of the results that the client received. If a replay on a later
+ * state gives the same results, the transaction can be serialized at that state. Not thread-safe.
+ */
+final class TransactionTranscript {
+    /** The maximum size of the recorded SQL strings and parameters. A larger transaction cannot be replayed. */
+    private static final long BYTES_MAX = 2 * LeaderTransaction.BYTES_MAX;
+
+    private static final int STATEMENT_OVERHEAD_BYTES = 64;
+
+    private record RecordedStatement(String sql, List<SqlValue> parameters, long timeMillis, boolean rowids) {}
+
+    private final long seed;
+    private final SessionState memory;
+    private final SessionMemory.Account account;
+    private final List<RecordedStatement> statements = new ArrayList<>();
+    private final ResultHash resultHash = new ResultHash(0);
+    private long bytes;
+    private boolean rowids = true;
+
+    /**
+     * Creates an empty transcript with no memory limit.
+     *
+     * @param seed the seed of all random values in the transaction
+     * @param memory the session's {@code last_insert_rowid()} and {@code changes()} at the start
+     */
+    TransactionTranscript(long seed, SessionState memory) {
+        this(seed, memory, SessionMemory.unlimited());
+    }
+
+    /**
+     * Creates an empty transcript.
+     *
+     * @param account charged for the transaction's statements and results
+     */
+    TransactionTranscript(long seed, SessionState memory, SessionMemory.Account account) {
+        this.account = account;
+        this.seed = seed;
+        this.memory = memory;
+    }
+
+    SessionMemory.Account account() {
+        return account;
+    }
+
+    /** Returns the approximate heap size of the recorded statements. */
+    long heldBytes() {
+        return Math.min(bytes, BYTES_MAX);
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    SessionState memory() {
+        return memory;
+    }
+
+    /**
+     * Sets whether the client receives {@link SqlResult#lastRowid} from now on. If not, a replay may produce different
+     * rowids.
+     */
+    void setReturnRowids(boolean told) {
+        rowids = told;
+    }
+
+    boolean returnsRowids() {
+        return rowids;
+    }
+
+    /** Returns whether {@code test} holds for every SQL string that {@link #replay} would run. */
+    boolean allMatch(Predicate<String> test) {
+        for (RecordedStatement question : statements) {
+            if (!test.test(question.sql)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether all statements were recorded, so that the transaction can be replayed. */
+    boolean isComplete() {
+        return bytes <= BYTES_MAX;
+    }
+
+    /** A connection that executes a client's statements. */
+    interface StatementExecutor {
+        StatementTraits traits(String sql) throws SqlFailure;
+
+        /**
+         * Executes a statement.
+         *
+         * @param ordinal its position in the transaction, so that a replay generates the same random numbers
+         */
+        SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long timeMillis, int ordinal)
+                throws SqlFailure;
+    }
+
+    /**
+     * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation, are
+     * not recorded: they change nothing and would not recur in a replay.
+     */
+    SqlResult ask(StatementExecutor answering, String sql, List<SqlValue> parameters, long timeMillis)
+            throws SqlFailure {
+        SqlResult result;
+        try {
+            // Classify on every execution, because the schema may have changed.
+            result = answering.execute(answering.traits(sql), parameters, timeMillis, statements.size());
+        } catch (SqlFailure failure) {
+            if (failure.kind() == SqlFailure.Kind.STATEMENT) {
+                add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+                resultHash.ended(failure.code(), 0);
+            }
+            throw failure;
+        }
+        add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+        if (result.rows() != null) {
+            result.rows().rows().forEach(resultHash::row);
+        }
+        if (rowids) {
+            resultHash.row(new @Nullable Object[] {result.lastRowid()});
+        }
+        resultHash.ended(0, result.changes());
+        return result;
+    }
+
+    private void add(RecordedStatement question) {
+        bytes += STATEMENT_OVERHEAD_BYTES;
+        for (SqlValue parameter : question.parameters) {
+            bytes += parameter.bytes();
+        }
+        if (statements.isEmpty() || !question.sql.equals(statements.get(statements.size() - 1).sql)) {
+            bytes += SqlStatement.textBytes(question.sql);
+        }
+        if (isComplete()) {
+            statements.add(question);
+        }
+    }
+
+    /**
+     * Replays all recorded statements.
+     *
+     * @throws SqlFailure a conflict, if the results differ from the original ones
+     */
+    void replay(StatementExecutor answering) throws SqlFailure {
+        TransactionTranscript again = new TransactionTranscript(seed, memory);
+        for (RecordedStatement question : statements) {
+            again.setReturnRowids(question.rowids);
+            long usedBytes = account.usedBytes();
+            try {
+                again.ask(answering, question.sql, question.parameters, question.timeMillis);
+            } catch (SqlFailure failure) {
+                switch (failure.kind()) {
+                    case STATEMENT -> {} // recorded in the hash, as in the original run
+                    case REFUSED, TOO_LARGE, ENDED ->
+                        throw failure.code() == 0
+                                ? changed()
+                                : SqlFailure.conflict("cannot replay the transaction: "
+                                        + failure.getMessage()); // the original run did not fail this way
+                    default -> throw failure;
+                }
+            } finally {
+                account.settle(usedBytes); // the rows are only hashed
+            }
+        }
+        if (!isComplete() || again.resultHash.value() != resultHash.value()) {
+            throw changed();
+        }
+    }
+
+    private static SqlFailure changed() {
+        return SqlFailure.conflict(
+                "serialization conflict: another transaction changed data that this transaction had read; retry it");
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.CommitGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A buffer of the commit groups that a database has received but not yet applied. If the database is replaced, its
+ * replacement applies them, because a snapshot takes long to transfer and lacks the entries committed meanwhile.
+ * Thread-safe.
+ */
+final class UnappliedCommitGroups implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(UnappliedCommitGroups.class);
+
+    /**
+     * The limit of the in-memory part, above what the apply queue of a healthy database can hold. Further groups spill
+     * to disk.
+     */
+    private static final long MEMORY_BYTES_MAX = 128L << 20;
+
+    /**
+     * The limit of the spill file. Beyond it, all buffered groups are discarded, and the snapshot must contain them.
+     */
+    private static final long FILE_BYTES_MAX = 16L << 30;
+
+    /** The amount read back from the spill file at a time. */
+    private static final long READ_BYTES = 16L << 20;
+
+    /**
+     * A commit group with its log index and term.
+     *
+     * @param bytes its approximate heap size
+     */
+    record Entry(CommitGroup round, long bytes, long index, long term) {}
+
+    private final CommitGroupFile file;
+    private final LongSupplier diskBytes;
+    private final ArrayDeque<Entry> groups = new ArrayDeque<>(); // the oldest groups; newer ones are in the file
+    private long bytes;
+    private long fileBytes; // measured as heap size
+    private long discardedIndex;
+    private long lastIndex;
+    private boolean closed;
+
+    /**
+     * Creates an empty buffer.
+     *
+     * @param file the spill file; see {@link CommitGroupFile}
+     * @param diskBytes supplies the disk space that the spill file may use
+     */
+    UnappliedCommitGroups(Path file, LongSupplier diskBytes) {
+        this.file = new CommitGroupFile(file);
+        this.diskBytes = diskBytes;
+    }
+
+    synchronized void add(Entry given) {
+        if (file.isEmpty() && bytes + given.bytes() <= MEMORY_BYTES_MAX) {
+            groups.add(given);
+            bytes += given.bytes();
+        } else if (!addToFile(given)) {
+            discardedIndex = given.index();
+            clear();
+        }
+        lastIndex = given.index();
+    }
+
+    private boolean addToFile(Entry given) {
+        if (closed || fileBytes + given.bytes() > Math.min(FILE_BYTES_MAX, diskBytes.getAsLong())) {
+            return false;
+        }
+        try {
+            file.add(given);
+            fileBytes += given.bytes();
+            return true;
+        } catch (IOException e) {
+            log.warn("cannot buffer committed writes on disk for an SQL database that is waiting for a snapshot", e);
+            return false;
+        }
+    }
+
+    private void clear() {
+        groups.clear();
+        bytes = 0;
+        fileBytes = 0;
+        try {
+            file.close();
+        } catch (IOException e) {
+            log.warn("cannot close the spill file for unapplied SQL writes", e);
+        }
+    }
+
+    /** Removes the oldest commit group, which has been applied. */
+    synchronized void removeApplied() {
+        Entry done = groups.poll();
+        bytes -= done == null ? 0 : done.bytes();
+    }
+
+    /**
+     * Removes and returns a batch of the oldest commit groups, for the replacement database. Returns an empty list if
+     * none is left.
+     */
+    synchronized List<Entry> take() throws IOException {
+        while (!file.isEmpty() && bytes < READ_BYTES) {
+            Entry next = file.next();
+            groups.add(next);
+            bytes += next.bytes();
+            fileBytes -= next.bytes();
+        }
+        List<Entry> taken = new ArrayList<>(groups);
+        groups.clear();
+        bytes = 0;
+        return taken;
+    }
+
+    /**
+     * Discards everything after a failed replacement has taken some groups. The next snapshot must contain all groups
+     * received so far.
+     */
+    synchronized void discard() {
+        discardedIndex = lastIndex;
+        clear();
+    }
+
+    /** Returns the approximate heap size of all buffered groups, counting those on disk as if they were in memory. */
+    synchronized long bytes() {
+        return bytes + fileBytes;
+    }
+
+    /** Returns the log index up to which groups were discarded, or 0 if none was. */
+    synchronized long discardedIndex() {
+        return discardedIndex;
+    }
+
+    /** Discards all groups and closes the spill file. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        clear();
+    }
+}

@@ -1,0 +1,15 @@
+package io.quorlite.sql;
+
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * The reason why this member currently rejects writes.
+ *
+ * @param whole whether it rejects all writes; otherwise statements that free space are still accepted
+ */
+public record WriteRejection(String reason, boolean whole) {
+    SqlFailure failure() {
+        SQLiteErrorCode code = whole ? SQLiteErrorCode.SQLITE_READONLY : SQLiteErrorCode.SQLITE_FULL;
+        return SqlFailure.ofStatement(code.code, reason);
+    }
+}

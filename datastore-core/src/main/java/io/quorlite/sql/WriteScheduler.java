@@ -1,0 +1,620 @@
+package io.quorlite.sql;
+
+import io.quorlite.command.CommitGroup;
+import io.quorlite.sql.SqlReplica.ApplyResult;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scheduler of a database's write lock. On the leader, clients get the lock in arrival order. On every member,
+ * applying a log entry takes priority.
+ *
+ * <p>Transactions that finish while others are queued form a commit group. The group is proposed when the queue is
+ * empty, when the group is large, or when many transactions have joined it without changing anything. No client writes
+ * until its outcome is known. A transaction that may have seen the group's changes is not acknowledged before then
+ * either.
+ *
+ * <p>A transaction is preempted if it holds the write lock while its client is idle and other transactions are queued.
+ * It is rolled back, and its statements are replayed on the client's next call. A transaction is also preempted if it
+ * delays finished transactions in the same commit group; it then runs first in the next group. The waiting threads do
+ * the preempting, so there is no timer thread.
+ *
+ * <p>Thread-safe. Clients' own threads run their statements; see {@link LeaderTransactions}. The internal lock guards
+ * only the scheduling state, and is not held while statements run.
+ */
+final class WriteScheduler {
+    /** How long a finished transaction waits for further transactions to join its commit group. */
+    static final long GROUP_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long LOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final SqlReplica replica;
+    private final CommitGroupLog log;
+    private final long outcomeNanosMax;
+    private final Consumer<Throwable> failures;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final ArrayDeque<ScheduledTransaction> waiting = new ArrayDeque<>();
+    private final CommitWaiters finished = new CommitWaiters();
+    private @Nullable ScheduledTransaction holder; // while a group is replicating: the transaction that resumes first
+    private final WriterUse use;
+    private @Nullable CommitGroup sealed; // the group whose outcome is pending
+    private @Nullable CommitGroup unproposed; // the sealed group, until it is proposed
+    private long lastForeignSequence; // sequence number of the last group from another leader
+    private long term; // the current or last term in which this member was the leader
+    private @Nullable SqlFailure closed = SqlFailure.leaderChanged();
+    private @Nullable SqlFailure broken; // like closed, but permanent
+    private volatile long groupWaitNanos = GROUP_WAIT_NANOS;
+
+    /**
+     * Creates a scheduler that rejects writes until {@link #open}.
+     *
+     * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
+     * @param failures called with an error that leaves this replica unable to write
+     */
+    WriteScheduler(SqlReplica replica, CommitGroupLog log, long outcomeNanosMax, Consumer<Throwable> failures) {
+        this.replica = replica;
+        this.log = log;
+        this.outcomeNanosMax = outcomeNanosMax;
+        this.failures = failures;
+        this.use = new WriterUse(replica.writer(), lock, this::failed);
+    }
+
+    /** Replaces {@link #GROUP_WAIT_NANOS}, so that a test can decide when a commit group closes. */
+    void setGroupWait(long nanos) {
+        groupWaitNanos = nanos;
+    }
+
+    private void failed(Throwable cause) {
+        broken();
+        failures.accept(cause);
+    }
+
+    /** Returns whether the transaction was aborted, as opposed to ended by its client. */
+    boolean isAborted(ScheduledTransaction turn) {
+        lock.lock();
+        try {
+            return turn.abortReason != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether another leader's commit group was applied after the state on which the transaction ended. */
+    boolean isOutdated(ScheduledTransaction turn) {
+        lock.lock();
+        try {
+            return lastForeignSequence > turn.baseSequence;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the number of transactions queued for the write lock. */
+    int waiting() {
+        lock.lock();
+        try {
+            return waiting.size();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Creates the condition on which a transaction waits. */
+    Condition newCondition() {
+        return lock.newCondition();
+    }
+
+    /** Cancels the transaction's running or queued statement, if any. May be called from any thread. */
+    void cancel(ScheduledTransaction turn) {
+        lock.lock();
+        try {
+            if (use.client() == turn) {
+                turn.cancelled = true;
+                use.interrupt();
+            } else if (waiting.contains(turn) && !turn.ending) {
+                turn.cancelled = true;
+                turn.wakeUp.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the open commit group. Only the current user of the write connection may call this. */
+    OpenCommitGroup openGroup() {
+        OpenCommitGroup round = replica.openGroup();
+        if (round == null) {
+            throw new IllegalStateException("no commit group is open");
+        }
+        return round;
+    }
+
+    /**
+     * Waits for the write lock. The caller may then use the write connection until it calls {@link #leave}.
+     *
+     * @throws SqlFailure if the transaction was aborted, or the wait was cancelled
+     */
+    void enter(ScheduledTransaction turn) throws SqlFailure {
+        lock.lock();
+        try {
+            if (turn.abortReason == null && !(holder == turn && use.isFree() && sealed == null)) {
+                awaitWriteLock(turn);
+            }
+            if (turn.abortReason != null) {
+                throw turn.abortReason;
+            }
+            holder = turn;
+            use.begin(turn);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            turn.abortReason =
+                    SqlFailure.conflict("interrupted while waiting for the write lock; retry the transaction");
+            throw turn.abortReason;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void awaitWriteLock(ScheduledTransaction turn) throws InterruptedException, SqlFailure {
+        long deadline = System.nanoTime() + LOCK_TIMEOUT_NANOS;
+        if (holder == turn) {
+            holder = null;
+            waiting.addFirst(turn);
+        } else {
+            waiting.add(turn);
+        }
+        boolean come = false;
+        try {
+            while (!come) {
+                long left = deadline - System.nanoTime();
+                if (closed != null) {
+                    turn.abortReason = closed;
+                } else if (left <= 0) {
+                    turn.abortReason = SqlFailure.conflict(
+                            "timed out after 10 s waiting for the write lock; retry the transaction");
+                }
+                if (turn.abortReason != null || turn.cancelled) {
+                    throw turn.abortReason != null ? turn.abortReason : SqlFailure.cancelled();
+                }
+                come = waiting.peek() == turn && isFreeFor(turn);
+                if (!come) {
+                    watch(turn, waiting.peek() == turn, left);
+                }
+            }
+        } finally {
+            waiting.remove(turn);
+            turn.cancelled = false;
+            if (!come) {
+                scheduleNext();
+                proposeSealed();
+                wakeFirst();
+            }
+        }
+    }
+
+    /** Wakes the first queued transaction, unless it is already monitoring the lock holder for preemption. */
+    private void ensureMonitored() {
+        ScheduledTransaction first = waiting.peek();
+        if (first != null && !first.watches) {
+            first.wakeUp.signal();
+        }
+    }
+
+    private void wakeFirst() {
+        ScheduledTransaction first = waiting.peek();
+        if (first != null) {
+            first.wakeUp.signal();
+        }
+    }
+
+    private boolean isFreeFor(ScheduledTransaction turn) {
+        if (!isFree()) {
+            return false;
+        }
+        OpenCommitGroup round = replica.openGroup();
+        return round == null || round.size() == 0 || !turn.exclusive && !round.isExclusive();
+    }
+
+    private boolean isFree() {
+        return holder == null && use.isFree() && sealed == null;
+    }
+
+    /**
+     * Waits for a signal. If {@code watches} is set, wakes early and preempts a lock holder that has been idle too
+     * long.
+     */
+    private void watch(ScheduledTransaction turn, boolean watches, long nanosMax) throws InterruptedException {
+        turn.watches = watches;
+        try {
+            turn.wakeUp.awaitNanos(watches ? Math.min(nanosMax, ScheduledTransaction.IDLE_NANOS) : nanosMax);
+        } finally {
+            turn.watches = false;
+        }
+        ScheduledTransaction thinker = holder;
+        if (watches && thinker != null && use.isFree() && sealed == null && thinker.isIdleTooLong()) {
+            holder = null;
+            abandon(thinker);
+            scheduleNext();
+            proposeSealed();
+        }
+    }
+
+    /** Aborts a transaction that has no call in progress and whose client will not call again. */
+    void abandon(ScheduledTransaction turn, SqlFailure reason) {
+        locked(() -> {
+            if (holder == turn) {
+                holder = null;
+                abandon(turn);
+                scheduleNext();
+                proposeSealed();
+            }
+            turn.abortReason = reason;
+        });
+    }
+
+    /**
+     * Rolls back a transaction that is already preempted, which needs no work on the write connection. Returns false if
+     * it is not preempted, or if it must be replayed because its client may have seen changes that were then lost.
+     */
+    boolean endPreempted(ScheduledTransaction turn) {
+        lock.lock();
+        try {
+            if (turn.transaction != null || turn.seen == ScheduledTransaction.Seen.LOST) {
+                return false;
+            }
+            turn.ended = true;
+            turn.settled = turn.seen == ScheduledTransaction.Seen.KEPT;
+            if (!turn.settled) {
+                turn.worked(0); // from now on it waits for the commit group that it saw
+                finished.add(turn);
+            }
+            if (holder == turn) {
+                holder = null;
+                scheduleNext();
+                proposeSealed();
+            }
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void abandon(ScheduledTransaction turn) {
+        if (turn.transaction != null) {
+            if (openGroup().size() > 0) {
+                finished.addPreempted(turn);
+            } else {
+                turn.seen = ScheduledTransaction.Seen.KEPT; // it has seen only committed data
+            }
+            turn.leaveGroup(); // first, because the undo releases the lock and another thread might abandon it too
+            use.undo(openGroup()::abandon);
+        }
+    }
+
+    /**
+     * Ends the caller's use of the write connection. An open transaction keeps the write lock unless it is preempted.
+     * Returns the failure to report to the client, or null if there is none.
+     */
+    @Nullable SqlFailure leave(ScheduledTransaction turn, long begunNanos, @Nullable SqlFailure failure) {
+        lock.lock();
+        try {
+            use.end();
+            if (turn.abortReason != null) { // aborted meanwhile
+                return turn.abortReason;
+            }
+            boolean gaveWay = turn.preempted && !turn.cancelled;
+            turn.preempted = false;
+            turn.cancelled = false;
+            long workNanos = System.nanoTime() - begunNanos;
+            turn.worked(workNanos);
+            openGroup().addExecutionTime(workNanos);
+            if (gaveWay && failure != null && failure.kind() == SqlFailure.Kind.CANCELLED) {
+                proposeWithout(turn);
+                return null;
+            }
+            if (failure != null) {
+                fail(turn, failure);
+            }
+            if (turn.ended) {
+                turn.commitFailure = closed; // the scheduler may have closed during the undo
+                turn.settled = closed != null || openGroup().size() == 0;
+                turn.baseSequence =
+                        openGroup().size() == 0 ? replica.position().sequence() : ScheduledTransaction.NO_SEQUENCE;
+                if (!turn.settled) {
+                    finished.add(turn);
+                }
+            } else if (failure == null
+                    && turn.isSlow()
+                    && (!waiting.isEmpty() || openGroup().size() > 0)) {
+                abandon(turn);
+            }
+            if (turn.transaction == null) {
+                holder = null;
+                scheduleNext();
+                proposeSealed();
+            } else {
+                ensureMonitored();
+            }
+            return failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Replaces {@link #leave} if the state of the open commit group is unknown: rolls the group back, and fails all its transactions. */
+    void abort(ScheduledTransaction turn, SqlFailure reason) {
+        locked(() -> {
+            turn.leaveGroup();
+            turn.abortReason = reason;
+            abortHolder(reason);
+            finished.settle(reason);
+            use.undo(replica::undo);
+            scheduleNext();
+            proposeSealed();
+        });
+    }
+
+    /** Handles a failed call, and rolls the transaction back if the failure requires it. */
+    private void fail(ScheduledTransaction turn, SqlFailure failure) {
+        boolean isOver = turn.transaction != null && turn.transaction.isRolledBack();
+        if (failure.kind() == SqlFailure.Kind.ALONE) {
+            turn.exclusive = true;
+            abandon(turn);
+        } else if (failure.kind() == SqlFailure.Kind.CONFLICT || isOver || turn.endsWithFailure) {
+            abandon(turn);
+            turn.abortReason = isOver ? SqlFailure.ended() : failure;
+            turn.ended = isOver;
+        }
+    }
+
+    /** If the write connection is free, wakes the next queued transaction or seals the commit group. */
+    private void scheduleNext() {
+        if (closed != null || !isFree()) {
+            return;
+        }
+        OpenCommitGroup round = replica.openGroup();
+        if (round != null && round.size() == 0 && (waiting.isEmpty() || round.isFull())) {
+            use.undo(replica::undo);
+            round = null;
+        }
+        ScheduledTransaction next = waiting.peek();
+        if (round != null && round.size() > 0 && (next == null || next.exclusive || round.isFull())) {
+            seal();
+        } else {
+            wakeFirst();
+        }
+    }
+
+    private void seal() {
+        sealed = replica.seal();
+        unproposed = sealed;
+    }
+
+    /**
+     * Proposes the sealed commit group, if it has not been proposed yet. The caller must hold the lock exactly once; it
+     * is released during the proposal.
+     */
+    private void proposeSealed() {
+        CommitGroup round = unproposed;
+        if (round != null) {
+            unproposed = null;
+            long madeIn = term;
+            lock.unlock();
+            try {
+                log.propose(round, madeIn, () -> lose(round));
+            } catch (RuntimeException | Error e) {
+                failed(e); // the outcome is unknown, and would never be reported
+            } finally {
+                lock.lock();
+            }
+        }
+    }
+
+    /** Waits for the outcome of the commit group that contains the transaction, or whose changes it may have seen. */
+    void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
+        lock.lock();
+        try {
+            long deadline = System.nanoTime() + outcomeNanosMax;
+            for (long left = outcomeNanosMax; !turn.settled; left = deadline - System.nanoTime()) {
+                if (left <= 0) {
+                    throw SqlFailure.unknown();
+                }
+                boolean watches = sealed == null && finished.isFirst(turn); // on behalf of the whole group
+                watch(turn, watches, left);
+                if (watches && sealed == null && !turn.settled && turn.idleNanos() >= groupWaitNanos) {
+                    closeGroupNow();
+                }
+            }
+            if (turn.commitFailure != null) {
+                throw turn.commitFailure;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SqlFailure.unknown();
+        } finally {
+            if (!turn.settled) {
+                finished.remove(turn);
+            }
+            lock.unlock();
+        }
+    }
+
+    /** Preempts the lock holder, because the commit group has waited long enough for it. */
+    private void closeGroupNow() {
+        ScheduledTransaction slow = use.client();
+        if (slow != null) {
+            slow.preempted = true;
+            use.interrupt();
+        } else if (use.isFree()) {
+            proposeWithout(holder);
+        }
+    }
+
+    /**
+     * Proposes the commit group without the transaction {@code next}, which is preempted and resumes first afterwards.
+     */
+    private void proposeWithout(@Nullable ScheduledTransaction next) {
+        if (next != null) {
+            abandon(next);
+        }
+        if (closed == null && use.isFree()) { // otherwise a log entry or a close has intervened
+            seal();
+            proposeSealed();
+        }
+    }
+
+    /** Discards a proposed commit group that is certain never to be committed. */
+    private void lose(CommitGroup round) {
+        locked(() -> {
+            if (sealed == round && use.isFree()) { // otherwise another leader's group has already replaced it
+                discardSealed();
+                scheduleNext();
+                proposeSealed();
+            }
+        });
+    }
+
+    private void discardSealed() {
+        sealed = null;
+        use.undo(replica::undo);
+        finished.settle(SqlFailure.leaderChanged());
+    }
+
+    /** Starts accepting writes in {@code newTerm}. All earlier entries must have been applied. */
+    void open(long newTerm) {
+        locked(() -> {
+            boolean old = sealed != null && term != newTerm;
+            term = newTerm;
+            closed = broken;
+            if (old) {
+                discardSealed(); // a group from an earlier term that has not arrived by now never will
+            }
+        });
+    }
+
+    /**
+     * Stops accepting writes after leadership is lost. A group that is already proposed still waits for its outcome.
+     */
+    void close() {
+        locked(() -> end(SqlFailure.leaderChanged()));
+    }
+
+    /**
+     * Stops accepting writes because the database is closing. Clients that wait for a proposed group get an unknown
+     * outcome.
+     */
+    void retire() {
+        locked(() -> {
+            end(SqlFailure.databaseClosed());
+            sealed = null; // ignore a later report that the group is lost
+            finished.settle(SqlFailure.unknown());
+        });
+    }
+
+    private void locked(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void end(SqlFailure reason) {
+        closed = reason;
+        abortHolder(reason);
+        if (sealed == null) {
+            use.takeOver();
+            use.undo(replica::undo);
+            finished.settle(reason);
+        }
+        waiting.forEach(turn -> turn.wakeUp.signal());
+    }
+
+    /**
+     * Applies a committed commit group and notifies the waiting clients. Must be called by one thread, in log order.
+     */
+    ApplyResult applyCommitted(CommitGroup round, long index, long term) throws DivergedException {
+        lock.lock();
+        try {
+            if (!replica.follows(round)) {
+                return ApplyResult.STALE;
+            }
+            if (sealed != null && sealed.isSame(round)) { // use our field: the replica clears its own without the lock
+                use.begin(null); // our own group, so no transaction has to be aborted
+            } else {
+                abortHolder(SqlFailure.conflict(
+                        "the leader changed, and another leader's transaction committed first; retry the transaction"));
+                // certain to have failed, even if applying the other group fails
+                finished.settle(SqlFailure.leaderChanged());
+                sealed = null;
+                use.takeOver();
+            }
+        } finally {
+            lock.unlock();
+        }
+        ApplyResult met;
+        try {
+            met = replica.applyCommitted(round, index, term);
+        } catch (RuntimeException | Error | DivergedException e) {
+            broken();
+            throw e;
+        }
+        lock.lock();
+        try {
+            SqliteError refused = replica.commitError();
+            SqlFailure failure = refused == null ? null : commitFailure(round, refused);
+            finished.settle(met == ApplyResult.OWN ? failure : SqlFailure.leaderChanged());
+            sealed = null;
+            lastForeignSequence = met == ApplyResult.OTHER ? round.sequence() : lastForeignSequence;
+            use.end();
+            scheduleNext();
+            proposeSealed();
+        } finally {
+            lock.unlock();
+        }
+        return met;
+    }
+
+    /** Returns the error for the clients of a group that could not commit. In a group of several, the transaction at fault is unknown. */
+    private static SqlFailure commitFailure(CommitGroup round, SqliteError error) {
+        return round.transactions().size() == 1
+                ? error.failure()
+                : SqlFailure.conflict(
+                        "the transaction's commit group could not commit (" + error.message() + "); retry it");
+    }
+
+    /** Aborts the transaction that holds the write lock or is due to resume first. */
+    private void abortHolder(SqlFailure reason) {
+        if (holder != null) {
+            holder.abortReason = reason;
+            holder = null;
+        }
+    }
+
+    /**
+     * Permanently rejects writes, because the database's state is unknown. Returns the failure to report to clients.
+     */
+    SqlFailure broken() {
+        lock.lock();
+        try {
+            SqlFailure reason = new SqlFailure(
+                    SqlFailure.Kind.UNAVAILABLE,
+                    "this member cannot write to the database after an internal or storage error");
+            broken = reason;
+            closed = reason;
+            abortHolder(reason);
+            use.end();
+            finished.settle(sealed == null ? reason : SqlFailure.unknown());
+            waiting.forEach(turn -> turn.wakeUp.signal());
+            return reason;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorlite.statemachine;
+
+import io.quorlite.command.CommitGroup;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.system.DatabaseRecord;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTable;
+import io.quorlite.system.SystemTxn;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which SQL databases exist and how many commit groups each has in the log, which is the count that its own file
+ * must reach. It does not apply the commit groups. Used only by the apply thread.
+ */
+final class CommitGroupCounts {
+    private final SystemStore store;
+    private final StateHash hash;
+    private final TreeMap<String, Long> ids = new TreeMap<>(); // database id by record name
+    private final TreeMap<Long, Long> counts = new TreeMap<>(); // commit group count by database id
+    private long changes;
+
+    /**
+     * Loads the databases and their counts.
+     *
+     * @param records the stored system records; the count records are removed from this table, because they change too
+     *     often to be published
+     */
+    CommitGroupCounts(SystemStore store, SystemTable records, StateHash hash) {
+        this.store = store;
+        this.hash = hash;
+        for (SystemRecord record : records.list(DatabaseRecord.PREFIX)) {
+            long id = DatabaseRecord.decode(record).id();
+            ids.put(record.name(), id);
+            counts.put(id, 0L);
+        }
+        for (SystemRecord count : records.list(DatabaseRecord.COUNT_PREFIX)) {
+            counts.replace(
+                    Long.parseUnsignedLong(count.name().substring(DatabaseRecord.COUNT_PREFIX.length()), 16),
+                    count.version());
+            records.change(new SystemTxn.Change(count.name(), null));
+        }
+        records.publish();
+    }
+
+    /** Returns the number of commit groups of each database, by id. */
+    SortedMap<Long, Long> counts() {
+        return new TreeMap<>(counts);
+    }
+
+    /** Returns how often a database was created or dropped since this instance was created. */
+    long changes() {
+        return changes;
+    }
+
+    Outcome order(CommitGroup round) {
+        Long count = counts.get(round.database());
+        if (count != null && round.sequence() == count + 1) { // otherwise the commit group is a no-op
+            counts.put(round.database(), round.sequence());
+            store.saveRecord(new SystemRecord(DatabaseRecord.countOf(round.database()), Bytes.EMPTY, round.sequence()));
+            hash.commitGroup(round.database(), round.sequence(), round.resultHash());
+        }
+        return new Outcome.CommitGroupOrdered(round);
+    }
+
+    void saved(SystemRecord record) {
+        if (!record.name().startsWith(DatabaseRecord.PREFIX)) {
+            return;
+        }
+        long id = DatabaseRecord.decode(record).id();
+        Long former = ids.put(record.name(), id);
+        if (former == null || former != id) {
+            forget(former);
+            counts.put(id, 0L);
+            changes++;
+        }
+    }
+
+    void deleted(String record) {
+        Long id = ids.remove(record);
+        if (id != null) {
+            forget(id);
+            changes++;
+        }
+    }
+
+    private void forget(@Nullable Long id) {
+        if (id != null) {
+            counts.remove(id);
+            store.deleteRecord(DatabaseRecord.countOf(id));
+        }
+    }
+}

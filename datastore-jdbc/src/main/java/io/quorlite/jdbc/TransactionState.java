@@ -1,0 +1,376 @@
+package io.quorlite.jdbc;
+
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Results.Result;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.SqlText;
+import io.quorlite.jdbc.session.Transaction;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JDBC's transaction rules on top of a session. Without auto-commit, the first statement begins a transaction. If a
+ * failure aborts a transaction, the application must roll back before it continues; otherwise the remaining statements
+ * would be committed without the earlier ones. Threads that share a connection block each other, except in
+ * {@link #cancel} and {@link #close}.
+ */
+final class TransactionState {
+    private final Session session;
+    private Transaction next;
+    private boolean autoCommit = true;
+    /** Whether the application expects a transaction to be open. */
+    private boolean begun;
+    /**
+     * The failure that aborted the transaction, kept until the application ends the transaction too; otherwise null.
+     */
+    private @Nullable SessionException abortCause;
+
+    /** The number of transactions that the application has ended. */
+    private long endedCount;
+    /** The number of savepoints created in the current transaction. */
+    private int savepoints;
+
+    /** The failure that closed the connection; null if no call has failed that way. */
+    private volatile @Nullable SessionException broken;
+
+    private volatile boolean closed;
+    private volatile @Nullable Object running;
+
+    TransactionState(Session session, Transaction next) {
+        this.session = session;
+        this.next = next;
+    }
+
+    /**
+     * Executes an SQL string.
+     *
+     * @param statement the JDBC statement, which is the only one that can cancel this execution
+     * @param rowids whether to return the rowids of inserted rows
+     */
+    synchronized Results execute(
+            Object statement,
+            String sql,
+            List<@Nullable Object[]> parameters,
+            int pageRows,
+            int timeoutMillis,
+            boolean rowids)
+            throws SQLException {
+        List<SqlText> texts = SqlText.split(sql);
+        if (abortCause != null && !texts.isEmpty() && endsAbortedTransaction(texts.get(0))) {
+            List<Result> results = new ArrayList<>(List.of(new Result(null, 0, null)));
+            String rest = texts.stream().skip(1).map(SqlText::sql).collect(Collectors.joining("\n;\n"));
+            if (!rest.isEmpty()) {
+                results.addAll(execute(statement, rest, parameters, pageRows, timeoutMillis, rowids)
+                        .all());
+            }
+            return new Results(results);
+        }
+        boolean goesOn = !autoCommit || isOpenAfter(texts, begun);
+        return call(statement, goesOn, () -> {
+            if (ForeignKeysPragma.isIn(texts)) {
+                return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
+            }
+            prepareForStatement();
+            return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, next, rowids));
+        });
+    }
+
+    /**
+     * Handles a transaction control statement after the transaction was aborted. Returns true if it was a rollback,
+     * which is then complete.
+     */
+    private boolean endsAbortedTransaction(SqlText text) throws SQLException {
+        if (text.commits()) {
+            commit(); // throws the failure that aborted the transaction
+        }
+        if (autoCommit && text.verb().equals("BEGIN")) {
+            abortCause = null;
+        }
+        boolean rollsBack = text.rollsBack();
+        if (rollsBack) {
+            rollback();
+        }
+        return rollsBack;
+    }
+
+    /** Returns whether the application expects a transaction to be open after these statements. */
+    private static boolean isOpenAfter(List<SqlText> texts, boolean open) {
+        boolean after = open || texts.size() == 1 && texts.get(0).verb().equals("SAVEPOINT");
+        for (SqlText text : texts) {
+            after = text.verb().equals("BEGIN") || after && !text.commits() && !text.rollsBack();
+        }
+        return after;
+    }
+
+    /**
+     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma, and sends
+     * the statements between two of them as one atomic request.
+     */
+    private Results executeAroundPragmas(
+            String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
+        List<Result> results = new ArrayList<>();
+        List<String> part = new ArrayList<>();
+        for (SqlText text : SqlText.split(sql)) {
+            ForeignKeysPragma pragma = ForeignKeysPragma.of(text);
+            if (pragma == null) {
+                part.add(text.sql());
+                continue;
+            }
+            results.addAll(part(part, parameters, pageRows, timeoutMillis));
+            part.clear();
+            if (pragma.wanted() != null && !session.inTransaction()) { // SQLite also ignores it inside a transaction
+                next = next.foreignKeys(pragma.wanted());
+            }
+            results.add(pragma.result(next.foreignKeys()));
+        }
+        results.addAll(part(part, parameters, pageRows, timeoutMillis));
+        return new Results(results);
+    }
+
+    private List<Result> part(List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
+            throws SessionException {
+        if (texts.isEmpty()) {
+            return List.of();
+        }
+        prepareForStatement();
+        String sql = String.join("\n;\n", texts);
+        return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, next))
+                .all();
+    }
+
+    synchronized Page fetch(Object statement, long cursor, int rows) throws SQLException {
+        return call(statement, () -> session.fetch(cursor, rows));
+    }
+
+    synchronized Description describe(String sql) throws SQLException {
+        return call(this, () -> session.describe(sql));
+    }
+
+    synchronized void discard(long cursor) {
+        if (!closed && cursor != Page.END) {
+            session.discard(cursor);
+        }
+    }
+
+    void cancel(Object statement) {
+        if (running == statement) {
+            session.cancel();
+        }
+    }
+
+    synchronized void commit() throws SQLException {
+        requireOpenToEnd();
+        SessionException failure = abortCause;
+        abortCause = null;
+        if (failure != null) {
+            throw SqlExceptions.of(closeIfBroken(failure));
+        }
+        if (autoCommit && !session.inTransaction()) {
+            throw SqlExceptions.of(Condition.OTHER, "cannot commit: the connection is in auto-commit mode");
+        }
+        end();
+        call(this, () -> {
+            session.commit();
+            return true;
+        });
+    }
+
+    synchronized void rollback() throws SQLException {
+        requireOpenToEnd();
+        if (session.gaveUp()) {
+            // A rollback needs no response, but a pool takes its success as a sign that the connection is usable.
+            throw SqlExceptions.of(closeIfBroken(connectionLost()));
+        }
+        if (autoCommit && abortCause == null && !session.inTransaction()) {
+            throw SqlExceptions.of(Condition.OTHER, "cannot roll back: the connection is in auto-commit mode");
+        }
+        abortCause = null;
+        end();
+        call(this, () -> {
+            session.rollback();
+            return true;
+        });
+    }
+
+    /**
+     * Checks that the connection is open before a commit or rollback. An unknown outcome that closed the connection is
+     * reported again, because frameworks replace the error of a commit with the error of the rollback that follows it.
+     */
+    private void requireOpenToEnd() throws SQLException {
+        SessionException cause = broken;
+        if (cause != null && cause.is(Condition.OUTCOME_UNKNOWN)) {
+            throw SqlExceptions.of(cause);
+        }
+        requireOpen();
+    }
+
+    /**
+     * Closes the connection if its session is permanently unusable, and returns the failure to report. That failure then has
+     * an SQLState of class 08, which makes pools evict the connection.
+     */
+    private SessionException closeIfBroken(SessionException failure) {
+        if (!session.gaveUp()) {
+            return failure;
+        }
+        SessionException reported = failure;
+        if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) {
+            // both states imply a usable connection
+            reported = connectionLost();
+            reported.initCause(failure);
+        } else if (!failure.sqlState().startsWith("08")) {
+            return failure; // the statement's own error; the next call reports the loss
+        }
+        broken = reported;
+        session.close();
+        return reported;
+    }
+
+    private static SessionException connectionLost() {
+        return new SessionException(
+                Condition.UNREACHABLE,
+                "the connection to the database was lost, and its open transaction was rolled back; open"
+                        + " a new connection");
+    }
+
+    private void end() {
+        begun = false;
+        endedCount++;
+        savepoints = 0;
+    }
+
+    /** Returns a number that identifies the current transaction on this connection. */
+    synchronized long transaction() {
+        return endedCount;
+    }
+
+    /**
+     * Returns the next savepoint number. Numbers restart in each transaction, so that the database can reuse its
+     * prepared statements.
+     */
+    synchronized int nextSavepoint() {
+        return ++savepoints;
+    }
+
+    synchronized boolean autoCommit() {
+        return autoCommit;
+    }
+
+    /** Sets the auto-commit mode. Enabling it commits the open transaction. */
+    synchronized void autoCommit(boolean on) throws SQLException {
+        requireOpen();
+        if (on && !autoCommit && (abortCause != null || session.inTransaction())) {
+            commit();
+        }
+        autoCommit = on;
+    }
+
+    /** Returns the settings of the next transaction. */
+    synchronized Transaction next() {
+        return next;
+    }
+
+    synchronized void next(Transaction transaction) throws SQLException {
+        requireOpen();
+        if (!transaction.equals(next) && session.inTransaction()) {
+            throw new SQLException(
+                    "cannot change transaction settings while a transaction is open; commit or roll back first",
+                    "25001");
+        }
+        next = transaction;
+    }
+
+    synchronized boolean isValid(int timeoutMillis) {
+        if (closed()) {
+            return false;
+        }
+        boolean answers = session.answers(timeoutMillis);
+        if (session.gaveUp()) {
+            var unused = closeIfBroken(connectionLost());
+            return false;
+        }
+        if (begun && abortCause == null && !session.inTransaction()) {
+            abortCause = new SessionException(
+                    Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
+        }
+        return answers;
+    }
+
+    /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
+    boolean closed() {
+        return closed || broken != null;
+    }
+
+    void close() {
+        closed = true;
+        session.close();
+    }
+
+    Session session() {
+        return session;
+    }
+
+    void requireOpen() throws SQLException {
+        if (closed()) {
+            SessionException cause = broken;
+            throw SqlExceptions.of(
+                    Condition.CLOSED,
+                    cause == null
+                            ? "the connection is closed"
+                            : "the connection was closed by an earlier error: " + cause.getMessage());
+        }
+    }
+
+    private void prepareForStatement() throws SessionException {
+        if (abortCause != null) {
+            SessionException failure = new SessionException(
+                    Condition.TRANSACTION_FAILED,
+                    "the transaction was aborted; call rollback() or run ROLLBACK to continue. Cause: "
+                            + abortCause.getMessage());
+            failure.initCause(abortCause);
+            throw failure;
+        }
+        if (!autoCommit) {
+            begun = true;
+            if (!session.inTransaction()) {
+                session.begin(next);
+            }
+        }
+    }
+
+    private interface Call<T> {
+        T run() throws SessionException;
+    }
+
+    private <T> T call(Object statement, Call<T> call) throws SQLException {
+        return call(statement, begun, call);
+    }
+
+    /**
+     * Runs a call on the session, and records whether its failure aborted the transaction.
+     *
+     * @param goesOn whether the application expects a transaction to be open after the call
+     */
+    private <T> T call(Object statement, boolean goesOn, Call<T> call) throws SQLException {
+        requireOpen();
+        running = statement;
+        try {
+            return call.run();
+        } catch (SessionException e) {
+            if (goesOn && abortCause == null && !session.inTransaction()) {
+                abortCause = e;
+            }
+            throw SqlExceptions.of(closeIfBroken(e));
+        } finally {
+            running = null;
+            begun = session.inTransaction();
+        }
+    }
+}

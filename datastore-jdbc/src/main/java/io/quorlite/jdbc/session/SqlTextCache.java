@@ -1,0 +1,41 @@
+package io.quorlite.jdbc.session;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A direct-mapped cache of SQL strings split into statements. Applications run the same few strings repeatedly, and
+ * several layers split each one. A hash collision evicts the older entry. Thread-safe and lock-free.
+ */
+final class SqlTextCache {
+    /** The number of slots; must be a power of two. */
+    private static final int COUNT = 256;
+
+    private static final int LENGTH_MAX = 2 << 10;
+
+    private record Known(String text, List<SqlText> statements) {}
+
+    private final AtomicReferenceArray<@Nullable Known> known = new AtomicReferenceArray<>(COUNT);
+    private final Function<String, List<SqlText>> splitting;
+
+    SqlTextCache(Function<String, List<SqlText>> splitting) {
+        this.splitting = splitting;
+    }
+
+    /** Returns the statements of an SQL string. The list is shared and must not be modified. */
+    List<SqlText> statements(String text) {
+        if (text.length() > LENGTH_MAX) {
+            return splitting.apply(text);
+        }
+        int hash = text.hashCode();
+        int place = (hash ^ hash >>> 16) & COUNT - 1;
+        Known there = known.get(place);
+        if (there == null || !there.text.equals(text)) {
+            there = new Known(text, splitting.apply(text));
+            known.set(place, there);
+        }
+        return there.statements;
+    }
+}

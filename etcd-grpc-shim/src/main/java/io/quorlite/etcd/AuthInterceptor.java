@@ -1,0 +1,190 @@
+package io.quorlite.etcd;
+
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.quorlite.auth.AuthException;
+import io.quorlite.auth.Caller;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.StoreClient;
+import io.quorlite.server.CallOrigin;
+import io.quorlite.server.ClientConnection;
+import io.quorlite.watch.WatchSink;
+import io.quorlite.watch.WatchStream;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates every client call and rejects it if {@link CallRules} forbids it.
+ *
+ * <p>The store checks the permissions that depend on the request. Services must therefore use the caller's
+ * {@link StoreClient} from this class, never the {@link Datastore} directly.
+ *
+ * <p>While authentication is disabled, calls pass unchecked. A token is still looked up first, because this member may
+ * not yet have applied the entry that enabled authentication. Thread-safe.
+ */
+final class AuthInterceptor implements ServerInterceptor {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    /** The header that carries the token of a JSON-over-HTTP call. */
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final String BEARER = "Bearer ";
+
+    private static final Context.Key<StoreClient> CLIENT = Context.key("store-client");
+
+    /** Set if a call is served although its token is unknown. */
+    private static final Context.Key<Boolean> UNKNOWN_TOKEN = Context.key("strange-token");
+
+    private final Datastore store;
+    private final AccessConfig config;
+    private final CallerTokens tokens;
+    private final StoreClient anonymous;
+
+    AuthInterceptor(Datastore store, AccessConfig config, CallerTokens tokens) {
+        this.store = store;
+        this.config = config;
+        this.tokens = tokens;
+        this.anonymous = store.client(Caller.NOBODY);
+    }
+
+    /** Creates a gate with the default settings and etcd's simple tokens. */
+    AuthInterceptor(Datastore store) {
+        this(store, AccessConfig.DEFAULT, CallerTokens.simple(store.logins()));
+    }
+
+    /**
+     * Returns the store client for the caller of the current gRPC call. Must be called on the thread that received the
+     * request.
+     */
+    StoreClient store() {
+        StoreClient named = CLIENT.get();
+        return named == null ? anonymous : named;
+    }
+
+    /** Opens a watch stream for the caller of the current gRPC call. */
+    WatchStream watch(WatchSink sink) {
+        return UNKNOWN_TOKEN.get() == null ? store().watch(sink) : new RejectingWatchStream(sink, store::revision);
+    }
+
+    /** Wraps {@code service} with this interceptor. Fails if one of its methods has no entry in {@link CallRules}. */
+    BindableService guard(BindableService service) {
+        ServerServiceDefinition definition = ServerInterceptors.intercept(service.bindService(), this);
+        definition.getMethods().stream()
+                .map(method -> method.getMethodDescriptor())
+                .map(MethodDescriptor::getFullMethodName)
+                .forEach(CallRules::of);
+        return () -> definition;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String token = token(headers);
+        if (token == null && !store.logins().areNeeded()) {
+            return next.startCall(call, headers);
+        }
+        CallRules rule = CallRules.of(call.getMethodDescriptor().getFullMethodName());
+        if (token == null || rule == CallRules.ANYBODY) {
+            return begin(rule, callerOf(CallOrigin.of(call)), call, headers, next);
+        }
+        CompletableFuture<Optional<Caller>> found = tokens.find(token);
+        Supplier<ServerCall.Listener<Q>> serving =
+                () -> renewingToken(token, call, begin(rule, found, call, headers, next));
+        return found.isDone() ? serving.get() : defer(found, call, serving);
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        String token = headers.get(TOKEN);
+        String shown = token == null ? headers.get(AUTHORIZATION) : token;
+        return shown != null && shown.startsWith(BEARER) ? shown.substring(BEARER.length()) : shown;
+    }
+
+    private Caller callerOf(CallOrigin origin) {
+        X509Certificate certificate = origin.certificate();
+        if (certificate != null) {
+            return config.holders().apply(certificate);
+        }
+        return origin.local() && config.socketsAreTrusted() ? Caller.HOST : Caller.NOBODY;
+    }
+
+    private <Q, R> ServerCall.Listener<Q> begin(
+            CallRules rule, Caller caller, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        StoreClient client = store.client(caller);
+        try {
+            rule.require(client.rights());
+        } catch (AuthException denied) {
+            return reject(call, StatusMapper.of(denied));
+        }
+        return Contexts.interceptCall(Context.current().withValue(CLIENT, client), call, headers, next);
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> reject(ServerCall<Q, R> call, Status status) {
+        call.close(status, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Wraps the listener of a client stream so that each incoming message renews the token that opened the stream. */
+    private <Q> ServerCall.Listener<Q> renewingToken(
+            String token, ServerCall<Q, ?> call, ServerCall.Listener<Q> served) {
+        return call.getMethodDescriptor().getType().clientSendsOneMessage()
+                ? served
+                : new SimpleForwardingServerCallListener<>(served) {
+                    @Override
+                    public void onMessage(Q message) {
+                        tokens.renew(token);
+                        super.onMessage(message);
+                    }
+                };
+    }
+
+    /**
+     * Starts or rejects the call according to the result of the token lookup.
+     *
+     * @param found the token lookup, which must be complete
+     */
+    private <Q, R> ServerCall.Listener<Q> begin(
+            CallRules rule,
+            CompletableFuture<Optional<Caller>> found,
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next) {
+        if (!store.logins().areNeeded()) {
+            return next.startCall(call, headers);
+        }
+        Optional<Caller> caller;
+        try {
+            caller = found.join();
+        } catch (CompletionException | CancellationException failed) {
+            return reject(call, StatusMapper.of(failed));
+        }
+        if (caller.isPresent()) {
+            return begin(rule, caller.get(), call, headers, next);
+        }
+        return rule == CallRules.WATCH
+                ? Contexts.interceptCall(Context.current().withValue(UNKNOWN_TOKEN, true), call, headers, next)
+                : reject(call, StatusMapper.INVALID_TOKEN);
+    }
+
+    /** Defers the call until the token lookup completes, which may wait for this member to catch up with the log. */
+    private static <Q> ServerCall.Listener<Q> defer(
+            CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
+        DeferredCall<Q> late = new DeferredCall<>();
+        var unused = found.whenCompleteAsync((caller, failure) -> late.begin(serving), ClientConnection.loopOf(call));
+        return late;
+    }
+}

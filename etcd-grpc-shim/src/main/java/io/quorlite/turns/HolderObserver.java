@@ -1,0 +1,159 @@
+package io.quorlite.turns;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.StoreClient;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyEvent;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.mvcc.RangeResult;
+import io.quorlite.watch.WatchRequest;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Observes the holder of a {@link WaitQueue} and its value, starting now. Every holder and value is reported in order,
+ * however briefly it lasted, unless the history has been compacted. Changes are fetched on demand, so a slow consumer
+ * causes no buffering. Confined to one serial executor, like {@link Waiter}.
+ */
+public final class HolderObserver {
+    private final StoreClient store;
+    private final WaitQueue line;
+    private final Executor executor;
+
+    /**
+     * Events that were received but not yet reported. They concern the holder's key, or all candidates if there is no
+     * holder.
+     */
+    private final Queue<KeyEvent> pendingEvents = new ArrayDeque<>();
+
+    /** The revision up to which everything has been reported, or 0 at the start. */
+    private long through;
+    /** Whether the holder at {@link #through} still has to be looked up. */
+    private boolean needsLookup = true;
+
+    private @Nullable Bytes holder;
+    private @Nullable NextChange awaited;
+    private boolean ended;
+
+    /**
+     * A holder's key and value.
+     *
+     * @param revision a revision at which this key held the lock with this value
+     */
+    public record Holder(KeyValue kv, long revision) {}
+
+    public HolderObserver(StoreClient store, WaitQueue line, Executor executor) {
+        this.store = store;
+        this.line = line;
+        this.executor = executor;
+    }
+
+    /** Returns the next holder or value. Call it only after the previous future has completed. */
+    public CompletableFuture<Holder> next() {
+        CompletableFuture<Holder> next = new CompletableFuture<>();
+        advance(next);
+        return next;
+    }
+
+    /** Stops observing. */
+    public void close() {
+        ended = true;
+        if (awaited != null) {
+            awaited.cancel();
+        }
+    }
+
+    private void advance(CompletableFuture<Holder> next) {
+        if (ended) {
+            return;
+        }
+        KeyEvent event = pendingEvents.poll();
+        if (event == null) {
+            if (needsLookup) {
+                readHolder(next);
+            } else {
+                awaitChange(next);
+            }
+            return;
+        }
+        through = event.kv().modRevision();
+        if (event.isDelete()) {
+            follow(null);
+            needsLookup = true;
+            advance(next);
+        } else {
+            if (holder == null) {
+                follow(event.kv().key());
+            }
+            next.complete(new Holder(event.kv(), through));
+        }
+    }
+
+    /**
+     * Switches to a new holder and drops the buffered events. Those that matter are received again from the next watch.
+     */
+    private void follow(@Nullable Bytes newHolder) {
+        holder = newHolder;
+        pendingEvents.clear();
+    }
+
+    private void readHolder(CompletableFuture<Holder> next) {
+        var unused = line.first(through)
+                .whenCompleteAsync(
+                        (found, failure) -> {
+                            if (found != null) {
+                                onHolderRead(found, next);
+                            } else if (isCompacted(failure) && through != 0) {
+                                through = 0;
+                                advance(next);
+                            } else {
+                                next.completeExceptionally(failure);
+                            }
+                        },
+                        executor);
+    }
+
+    private void onHolderRead(RangeResult found, CompletableFuture<Holder> next) {
+        needsLookup = false;
+        through = through == 0 ? found.revision() : through;
+        if (found.kvs().isEmpty()) {
+            advance(next);
+        } else {
+            KeyValue first = found.kvs().get(0);
+            follow(first.key());
+            next.complete(new Holder(first, through));
+        }
+    }
+
+    private static boolean isCompacted(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof DatastoreException refused && refused.kind() == DatastoreException.Kind.COMPACTED;
+    }
+
+    /** Waits for any change of the holder's key or, if there is no holder, for a put in the queue. */
+    private void awaitChange(CompletableFuture<Holder> next) {
+        KeyRange keys = holder == null ? line.keys() : KeyRange.single(holder);
+        NextChange change = NextChange.of(
+                store, List.of(new WatchRequest(keys, through + 1, 0, false, false, holder == null, false)));
+        awaited = change;
+        var unused = change.events(executor).whenComplete((events, failure) -> {
+            if (failure != null) {
+                next.completeExceptionally(failure);
+                return;
+            }
+            if (events.isEmpty()) { // compacted: skip the missed holders and restart from now
+                follow(null);
+                through = 0;
+                needsLookup = true;
+            }
+            pendingEvents.addAll(events);
+            advance(next);
+        });
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorlite.faults.checkers.revisions;
+
+import io.quorlite.faults.history.Failure;
+import io.quorlite.faults.history.History;
+import io.quorlite.faults.history.Operation;
+import io.quorlite.faults.history.StoreRequest;
+import java.util.List;
+
+/** Lower and upper bounds of the compacted revision at each line of a history. Immutable. */
+final class CompactionBounds {
+    private final List<Operation> compactions;
+
+    CompactionBounds(History history) {
+        compactions = history.operations().stream()
+                .filter(operation -> operation.request() instanceof StoreRequest.Compact)
+                .filter(operation -> !operation.isFail())
+                .toList();
+    }
+
+    /** Returns the highest revision whose compaction was acknowledged before {@code line}, or 0. */
+    long surelyBefore(int line) {
+        return compactions.stream()
+                .filter(operation -> operation.isOk() && operation.returnIndex() < line)
+                .mapToLong(CompactionBounds::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the highest revision whose compaction may have taken effect before {@code line}, or 0. */
+    long possiblyBy(int line) {
+        return compactions.stream()
+                .filter(operation -> operation.callIndex() < line)
+                .mapToLong(CompactionBounds::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns whether the operation could legitimately fail because {@code revision} was compacted or in the future.
+     * Returns true for other failures.
+     */
+    boolean mayReject(Operation operation, long revision, long seenBefore) {
+        boolean compacting = operation.request() instanceof StoreRequest.Compact;
+        if (operation.failedWith(Failure.Kind.COMPACTED)) {
+            long highest = possiblyBy(operation.returnIndex());
+            return compacting ? revision <= highest : revision < highest;
+        } else if (operation.failedWith(Failure.Kind.FUTURE_REVISION)) {
+            return revision > seenBefore || !Requests.isLinearizable((StoreRequest) operation.request());
+        }
+        return true;
+    }
+
+    static long revision(Operation operation) {
+        return ((StoreRequest.Compact) operation.request()).revision();
+    }
+}

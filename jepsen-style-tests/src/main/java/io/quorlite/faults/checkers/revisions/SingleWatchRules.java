@@ -1,0 +1,239 @@
+package io.quorlite.faults.checkers.revisions;
+
+import io.quorlite.faults.checkers.Findings;
+import io.quorlite.faults.history.HistoryLine.WatchHeard.Kind;
+import io.quorlite.faults.history.RecordedEvent;
+import io.quorlite.faults.history.RecordedKeyValue;
+import io.quorlite.faults.history.Watch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The checks of one watch. Single use; not thread-safe. */
+final class SingleWatchRules {
+    private final Watch watch;
+    private final RevisionLog log;
+    private final CompactionBounds compactions;
+    private final Findings findings;
+    /** The watch's start revision, or 0 if it is unknown. */
+    private final long first;
+
+    SingleWatchRules(Watch watch, RevisionLog log, CompactionBounds compactions, Findings findings) {
+        this.watch = watch;
+        this.log = log;
+        this.compactions = compactions;
+        this.findings = findings;
+        this.first = firstRevision(watch);
+    }
+
+    /**
+     * Checks all rules.
+     *
+     * @param completeTo the revision up to which the watch must have delivered all events; 0 to check only up to the
+     *     last revision that it reported
+     */
+    void check(long completeTo) {
+        checkProtocol();
+        checkFilter();
+        checkOrdered();
+        checkUnique();
+        checkAtomic();
+        checkBookmarkable();
+        checkReliable(completeTo);
+        for (Watch.Message message : watch.messages()) {
+            for (RecordedEvent event : message.events()) {
+                if (log.knows(event.revision()) && event.revision() > RevisionLog.FIRST) {
+                    checkIsCreate(event);
+                    checkPrevKv(event, message.index());
+                }
+            }
+        }
+    }
+
+    private void checkProtocol() {
+        boolean created = false;
+        boolean ended = false;
+        long told = first - 1;
+        for (Watch.Message message : watch.messages()) {
+            boolean refused = message.heard().isEnd() && !created;
+            if (ended || (created == message.is(Kind.CREATED) && !refused)) {
+                reportViolation(
+                        "protocol",
+                        message.heard().kind() + " after " + (ended ? "the end" : created ? "creation" : "nothing"));
+            }
+            created |= message.is(Kind.CREATED);
+            ended |= message.heard().isEnd();
+            if (message.is(Kind.EVENTS)) {
+                told = Math.max(told, message.lastRevision());
+                if (message.heard().revision() < message.lastRevision()) {
+                    reportViolation(
+                            "protocol",
+                            "header " + message.heard().revision() + " with events to " + message.lastRevision());
+                }
+            } else if (message.is(Kind.PROGRESS)) {
+                told = Math.max(told, message.heard().revision());
+            } else if (message.is(Kind.COMPACTED)) {
+                checkCompacted(message, told);
+            }
+        }
+    }
+
+    private void checkCompacted(Watch.Message message, long told) {
+        long compacted = message.heard().compactRevision();
+        if (told + 1 >= compacted || compacted > compactions.possiblyBy(message.index())) {
+            reportViolation("protocol", "needs " + (told + 1) + " but is refused as compacted to " + compacted);
+        }
+    }
+
+    private void checkFilter() {
+        for (RecordedEvent event : watch.events()) {
+            if (!watch.spec().wants(event)) {
+                reportViolation("filter", "unwanted " + event);
+            }
+        }
+    }
+
+    private void checkOrdered() {
+        long last = 0;
+        for (RecordedEvent event : watch.events()) {
+            if (event.revision() < last) {
+                reportViolation("ordered", event + " after revision " + last);
+            }
+            last = event.revision();
+        }
+    }
+
+    private void checkUnique() {
+        SortedSet<String> seen = new TreeSet<>();
+        for (RecordedEvent event : watch.events()) {
+            if (!seen.add(event.revision() + " " + event.key())) {
+                reportViolation("unique", "twice " + event);
+            }
+        }
+    }
+
+    private void checkAtomic() {
+        long last = 0;
+        boolean more = false;
+        for (Watch.Message message : watch.messages()) {
+            if (message.is(Kind.EVENTS)) {
+                if (message.firstRevision() == last && !more) {
+                    reportViolation("atomic", "revision " + last + " is split over two messages");
+                }
+                if (message.heard().fragment() && !watch.spec().fragment()) {
+                    reportViolation("atomic", "fragments were not asked for");
+                }
+                last = message.lastRevision();
+                more = message.heard().fragment();
+            }
+        }
+    }
+
+    private void checkBookmarkable() {
+        long progress = 0;
+        long event = 0;
+        for (Watch.Message message : watch.messages()) {
+            if (message.is(Kind.EVENTS)) {
+                if (message.firstRevision() <= progress) {
+                    reportViolation(
+                            "bookmarkable", "revision " + message.firstRevision() + " after progress " + progress);
+                }
+                event = message.lastRevision();
+            } else if (message.is(Kind.PROGRESS)) {
+                long made = message.heard().revision();
+                if (made < progress || made < event) {
+                    reportViolation(
+                            "bookmarkable", "progress " + made + " after progress " + progress + " and event " + event);
+                }
+                progress = made;
+            }
+        }
+    }
+
+    /**
+     * Checks the reliable and resumable guarantees: the watch delivered exactly the log's matching events, from its
+     * start revision to its last reported revision.
+     */
+    private void checkReliable(long completeTo) {
+        long last = Math.max(completeTo, lastReportedRevision());
+        if (first == 0 || last < first) {
+            return;
+        }
+        if (last > log.knownTo()) {
+            findings.undecided(watch + " told up to revision " + last + ", beyond " + log.knownTo());
+            last = log.knownTo();
+        }
+        List<RecordedEvent> wanted = new ArrayList<>();
+        for (long revision = Math.max(first, RevisionLog.FIRST); revision <= last; revision++) {
+            log.events(revision).stream().filter(watch.spec()::wants).forEach(wanted::add);
+        }
+        long until = last;
+        List<RecordedEvent> told = watch.events().stream()
+                .map(RecordedEvent::withoutPrevKv)
+                .filter(event -> event.revision() <= until)
+                .toList();
+        if (!told.isEmpty() && (wanted.isEmpty() || !told.get(0).equals(wanted.get(0)))) {
+            reportViolation(
+                    "resumable",
+                    "begins with " + told.get(0) + " instead of " + (wanted.isEmpty() ? "nothing" : wanted.get(0)));
+        }
+        if (!told.equals(wanted)) {
+            reportViolation("reliable", firstDifference(wanted, told) + "; revisions " + first + " to " + last);
+        }
+    }
+
+    private static String firstDifference(List<RecordedEvent> wanted, List<RecordedEvent> told) {
+        int at = 0;
+        while (at < wanted.size() && at < told.size() && wanted.get(at).equals(told.get(at))) {
+            at++;
+        }
+        return "event " + (at + 1) + " is " + (at < told.size() ? told.get(at) : "missing") + " instead of "
+                + (at < wanted.size() ? wanted.get(at) : "nothing");
+    }
+
+    private void checkIsCreate(RecordedEvent event) {
+        boolean created = !event.isDelete() && event.kv().createRevision() == event.revision();
+        boolean absent = log.state(event.revision() - 1).get(event.key()) == null;
+        if (!event.isDelete() && created != absent) {
+            reportViolation("isCreate", event + (absent ? " on a key that was not there" : " on a key that was there"));
+        }
+    }
+
+    private void checkPrevKv(RecordedEvent event, int line) {
+        RecordedKeyValue truly =
+                watch.spec().prevKv() ? log.state(event.revision() - 1).get(event.key()) : null;
+        boolean mayBeGone = event.prevKv() == null && event.revision() <= compactions.possiblyBy(line);
+        if (!Objects.equals(event.prevKv(), truly) && !mayBeGone) {
+            reportViolation("prevKv", event + " instead of " + truly);
+        }
+    }
+
+    private long lastReportedRevision() {
+        long last = 0;
+        for (Watch.Message message : watch.messages()) {
+            if (message.is(Kind.EVENTS)) {
+                last = Math.max(last, message.lastRevision());
+            } else if (message.is(Kind.PROGRESS)) {
+                last = Math.max(last, message.heard().revision());
+            }
+        }
+        return last;
+    }
+
+    private static long firstRevision(Watch watch) {
+        if (watch.spec().startRevision() > 0) {
+            return watch.spec().startRevision();
+        }
+        return watch.messages().stream()
+                .filter(message -> message.is(Kind.CREATED))
+                .mapToLong(message -> message.heard().revision() + 1)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private void reportViolation(String rule, String how) {
+        findings.add(rule + ": " + how + ": " + watch);
+    }
+}

@@ -1,0 +1,253 @@
+package io.quorlite.faults.cluster;
+
+import io.quorlite.faults.CommandResult;
+import io.quorlite.faults.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a cluster and changes its membership with the operator's commands ({@code init}, {@code add-node},
+ * {@code join}). Nodes that these commands start in the background are stopped and restarted as child processes of the
+ * harness. Each node has its own loopback address, uses the default ports, and uses TLS. Not thread-safe.
+ */
+public final class MembershipCommands {
+    private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
+    private static final int PAUSE_MILLIS = 500;
+    /** The exit code of a command whose outcome is unknown. */
+    private static final int OUTCOME_UNKNOWN = 8;
+
+    private static final int REMOVALS_MAX = 10;
+
+    private final Path launcher;
+    private final Path logs;
+    private final List<NodeProcess> nodes;
+    private final String network;
+    private final boolean[] joined;
+    private final @Nullable String[] tokens; // the tokens of unfinished joins
+    private int joins;
+
+    /**
+     * Creates an instance.
+     *
+     * @param nodes stopped nodes with empty data directories
+     */
+    MembershipCommands(Path launcher, Path logs, List<NodeProcess> nodes, String network) {
+        this.launcher = launcher;
+        this.logs = logs;
+        this.nodes = nodes;
+        this.network = network;
+        this.joined = new boolean[nodes.size()];
+        this.tokens = new String[nodes.size()];
+    }
+
+    /** Returns a random loopback network prefix. */
+    static String randomNetwork() {
+        Random random = new Random();
+        return "127." + (10 + random.nextInt(200)) + "." + random.nextInt(250) + ".";
+    }
+
+    /** Returns the address of the node with this index in {@code network}. */
+    static String address(String network, int node) {
+        return network + (11 + node);
+    }
+
+    /** Returns whether the harness considers this node a member. */
+    public boolean isMember(int node) {
+        return joined[node];
+    }
+
+    /** Creates the cluster and leaves its nodes running. */
+    void bootstrap() throws IOException, InterruptedException {
+        within(0, JOIN_LIMIT, () -> {
+            empty(nodes.get(0).dataDirectory());
+            require(run("init", "--name", name(0), "--advertise", address(network, 0), "--data-dir", directory(0)));
+        });
+        for (int node = 1; node < nodes.size(); node++) {
+            rejoin(node);
+        }
+    }
+
+    /**
+     * Removes a member through another member. Returns false if that is rejected, for example because it would endanger
+     * the quorum.
+     */
+    public boolean remove(int node) throws IOException, InterruptedException {
+        for (int other = 0; other < nodes.size(); other++) {
+            boolean asks = other != node && joined[other] && nodes.get(other).isAlive();
+            if (asks && removedBy(other, node)) {
+                joined[node] = false;
+                nodes.get(node).kill(); // it would exit on its own, but its data is no longer needed
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Runs {@code remove-node} on a member, and retries while the outcome is unknown. Returns whether the node was
+     * removed.
+     */
+    private boolean removedBy(int member, int node) throws IOException, InterruptedException {
+        CommandResult removal = runOn(member, "remove-node", name(node), "--yes");
+        for (int again = 0; removal.exitCode() == OUTCOME_UNKNOWN && again < REMOVALS_MAX; again++) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            removal = runOn(member, "remove-node", name(node), "--yes");
+            if (removal.err().contains("There is no member")) {
+                return true;
+            }
+        }
+        return removal.exitCode() == 0;
+    }
+
+    /**
+     * Runs {@code promote}, {@code demote} or {@code move-leader} for a node, and returns whether the command
+     * succeeded.
+     */
+    public boolean runFor(String command, int node, String... options) throws IOException, InterruptedException {
+        for (int other = 0; other < nodes.size(); other++) {
+            if (joined[other] && nodes.get(other).isAlive()) {
+                List<String> words = new ArrayList<>(List.of(command, name(node), "--yes"));
+                words.addAll(List.of(options));
+                return onMember(other, words.toArray(String[]::new));
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Rejoins a removed node with an empty data directory, so that it needs a snapshot.
+     *
+     * @throws AssertionError if the join does not succeed within a minute
+     */
+    void rejoin(int node) throws IOException, InterruptedException {
+        rejoin(node, JOIN_LIMIT);
+    }
+
+    /** Rejoins a removed node, retrying for {@code limit}. Makes at least one attempt. */
+    void rejoin(int node, Duration limit) throws IOException, InterruptedException {
+        within(node, limit, () -> join(node, anyMemberBut(node)));
+    }
+
+    private int anyMemberBut(int node) {
+        for (int other = 0; other < nodes.size(); other++) {
+            if (other != node && joined[other] && nodes.get(other).isAlive()) {
+                return other;
+            }
+        }
+        throw new AssertionError("no member runs that " + name(node) + " could join by");
+    }
+
+    /** Joins a node. An unfinished join is resumed with its token, because the cluster has reserved its membership. */
+    private void join(int node, int by) throws IOException, InterruptedException {
+        String token = tokens[node];
+        if (token == null) {
+            empty(nodes.get(node).dataDirectory());
+            CommandResult made = run("add-node", "-o", "quiet", "--data-dir", directory(by));
+            require(made);
+            token = made.out().strip();
+            tokens[node] = token;
+        }
+        require(run(
+                "join",
+                token,
+                "--name",
+                name(node),
+                "--advertise",
+                address(network, node),
+                "--data-dir",
+                directory(node)));
+        tokens[node] = null;
+    }
+
+    /**
+     * Retries an {@code init} or {@code join} until {@code limit}, then restarts the node as a child process of the
+     * harness.
+     */
+    private void within(int node, Duration limit, Attempt attempt) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!joined[node]) {
+            try {
+                attempt.run();
+                joined[node] = true;
+            } catch (AssertionError e) {
+                if (System.nanoTime() > deadline) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            } finally {
+                run("stop", "--data-dir", directory(node));
+            }
+        }
+        Path log = nodes.get(node).dataDirectory().resolve("node.log");
+        if (Files.exists(log)) {
+            Files.copy(log, logs.resolve(name(node) + "-join-" + ++joins + ".log"));
+        }
+        nodes.get(node).start();
+    }
+
+    private interface Attempt {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private boolean onMember(int member, String... words) throws IOException, InterruptedException {
+        return runOn(member, words).exitCode() == 0;
+    }
+
+    private CommandResult runOn(int member, String... words) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--data-dir", directory(member), "--timeout", "10s"));
+        return run(all.toArray(String[]::new));
+    }
+
+    private CommandResult run(String... words) throws IOException, InterruptedException {
+        return CommandResult.run(launcher, Files.createDirectories(logs.resolve("commands")), words);
+    }
+
+    private static void require(CommandResult done) {
+        if (done.exitCode() != 0) {
+            throw new AssertionError(done.all());
+        }
+    }
+
+    /** Kills any nodes that the commands left running in the background. */
+    void killBackground() throws IOException {
+        for (NodeProcess node : nodes) {
+            Path pid = node.dataDirectory().resolve("run").resolve("pid");
+            if (Files.exists(pid) && !Files.readString(pid).isBlank()) {
+                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                        .filter(process -> process.info()
+                                .commandLine()
+                                .orElse("")
+                                .contains(node.dataDirectory().toString()))
+                        .ifPresent(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    private static void empty(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private String directory(int node) {
+        return nodes.get(node).dataDirectory().toString();
+    }
+
+    private static String name(int node) {
+        return FaultCluster.name(node);
+    }
+}

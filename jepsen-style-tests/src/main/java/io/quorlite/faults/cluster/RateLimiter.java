@@ -1,0 +1,22 @@
+package io.quorlite.faults.cluster;
+
+import java.util.concurrent.TimeUnit;
+
+/** A rate limiter without bursts: unused permits do not accumulate. Thread-safe. */
+final class RateLimiter {
+    private final long intervalNanos;
+    private long nextNanos = System.nanoTime();
+
+    RateLimiter(int perSecond) {
+        intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
+    }
+
+    void await() throws InterruptedException {
+        long mine;
+        synchronized (this) {
+            mine = Math.max(nextNanos, System.nanoTime());
+            nextNanos = mine + intervalNanos;
+        }
+        TimeUnit.NANOSECONDS.sleep(mine - System.nanoTime());
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorlite.faults.workload;
+
+import io.quorlite.faults.client.RecordedWatch;
+import io.quorlite.faults.client.Worker;
+import io.quorlite.faults.history.HistoryRecorder;
+import io.quorlite.faults.history.RecordedRange;
+import io.quorlite.faults.history.WatchSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The watches of a run. Each node has a watch on all keys from revision 1, which is resumed after a break. Additional
+ * watches on key ranges are opened and canceled at random, and start at past, current or future revisions. Not
+ * thread-safe unless noted.
+ */
+public final class Watches {
+    private static final int REVISIONS_AROUND = 400;
+    /** The number of polls between attempts to reopen a watch on a node that is down. */
+    private static final int POLLS_BETWEEN_RETRIES = 5;
+
+    private final Worker.Cluster cluster;
+    private final HistoryRecorder history;
+    private final Random random;
+    private final List<RecordedRange> ranges;
+    private final int othersMax;
+    private final List<RecordedWatch> everything = new ArrayList<>();
+    private final List<RecordedWatch> others = new ArrayList<>();
+    private final List<RecordedWatch> atBoundary = new ArrayList<>();
+    private final AtomicLong newlyCompacted = new AtomicLong();
+    private volatile long reportedByAll;
+    private int polls;
+
+    /**
+     * Opens a watch on all keys on each node.
+     *
+     * @param ranges the key ranges for the additional watches
+     * @param othersMax the most additional watches at a time
+     */
+    public Watches(
+            Worker.Cluster cluster, HistoryRecorder history, Random random, List<RecordedRange> ranges, int othersMax) {
+        this.cluster = cluster;
+        this.history = history;
+        this.random = random;
+        this.ranges = List.copyOf(ranges);
+        this.othersMax = othersMax;
+        for (int node = 0; node < cluster.size(); node++) {
+            everything.add(RecordedWatch.open(history, cluster.client(node), WatchSpec.EVERYTHING));
+        }
+    }
+
+    /**
+     * Reopens broken watches. If {@code more}, also opens, cancels and queries additional watches. Call it about every
+     * 100 ms.
+     */
+    public void poll(boolean more) {
+        for (int node = 0; node < everything.size(); node++) {
+            openAgain(node);
+        }
+        polls++;
+        others.removeIf(RecordedWatch::hasEnded);
+        atBoundary.removeIf(RecordedWatch::hasEnded);
+        reportedByAll = everything.stream()
+                .mapToLong(RecordedWatch::reportedRevision)
+                .min()
+                .orElse(0);
+        long compacted = newlyCompacted.getAndSet(0);
+        if (more && compacted > 0) {
+            atBoundary.forEach(RecordedWatch::cancel);
+            for (long start = compacted - 1; start <= compacted + 1; start++) {
+                WatchSpec spec = new WatchSpec(
+                        ranges.get(random.nextInt(ranges.size())), start, random.nextBoolean(), false, false, false);
+                atBoundary.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), spec));
+            }
+        }
+        if (more && others.size() < othersMax && random.nextInt(3) == 0) {
+            others.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), other()));
+        }
+        if (more && !others.isEmpty() && random.nextInt(20) == 0) {
+            others.get(random.nextInt(others.size())).cancel();
+        }
+        if (more && !others.isEmpty() && random.nextInt(10) == 0) {
+            others.get(random.nextInt(others.size())).requestProgress();
+        }
+    }
+
+    /** Makes the next {@link #poll} open watches at a compacted revision and at its neighbours. Any thread may call it. */
+    void watchAround(long compactRevision) {
+        newlyCompacted.set(compactRevision);
+    }
+
+    /** Returns the revision up to which every node's watch on everything had reported at the last {@link #poll}. Thread-safe. */
+    long reportedByAll() {
+        return reportedByAll;
+    }
+
+    private void openAgain(int node) {
+        RecordedWatch watch = everything.get(node);
+        if (watch.hasEnded() && (watch.isCreated() || polls % POLLS_BETWEEN_RETRIES == 0)) {
+            long start = Math.max(watch.reportedRevision() + 1, watch.compactedTo());
+            everything.set(node, RecordedWatch.open(history, cluster.client(node), everythingFrom(start)));
+        }
+    }
+
+    /**
+     * Waits until the watches on all keys of {@code nodes}, and all other open watches, have reported up to
+     * {@code revision}. Returns false on timeout.
+     */
+    public boolean settle(List<Integer> nodes, long revision, long seconds) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        while (System.nanoTime() < deadline) {
+            nodes.forEach(this::openAgain);
+            polls++;
+            List<RecordedWatch> behind = new ArrayList<>(others);
+            behind.addAll(atBoundary);
+            // Include watches on stopped nodes until they have ended, because the checker requires every open watch to
+            // be complete.
+            behind.addAll(everything);
+            behind.removeIf(watch -> watch.hasEnded()
+                    ? !nodes.contains(everything.indexOf(watch))
+                    : watch.reportedRevision() >= revision || watch.spec().startRevision() > revision);
+            if (behind.isEmpty()) {
+                return true;
+            }
+            behind.forEach(RecordedWatch::requestProgress);
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+        return false;
+    }
+
+    /** Stops recording all watches, at the end of the run. */
+    public void stopRecording() {
+        everything.forEach(RecordedWatch::stopRecording);
+        others.forEach(RecordedWatch::stopRecording);
+        atBoundary.forEach(RecordedWatch::stopRecording);
+    }
+
+    private static WatchSpec everythingFrom(long revision) {
+        WatchSpec all = WatchSpec.EVERYTHING;
+        return new WatchSpec(all.range(), revision, all.prevKv(), all.noPut(), all.noDelete(), all.fragment());
+    }
+
+    private WatchSpec other() {
+        long newest = everything.stream()
+                .mapToLong(RecordedWatch::reportedRevision)
+                .max()
+                .orElse(0);
+        long start = random.nextInt(4) == 0
+                ? 0
+                : Math.max(1, newest + random.nextInt(2 * REVISIONS_AROUND) - REVISIONS_AROUND * 3L / 2);
+        int filter = random.nextInt(6);
+        return new WatchSpec(
+                ranges.get(random.nextInt(ranges.size())),
+                start,
+                random.nextBoolean(),
+                filter == 0,
+                filter == 1,
+                random.nextInt(4) == 0);
+    }
+}

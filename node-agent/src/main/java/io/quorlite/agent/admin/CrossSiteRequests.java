@@ -1,0 +1,34 @@
+package io.quorlite.agent.admin;
+
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Detects cross-site request forgery. A browser sends the user's client certificate automatically, so without this
+ * check any page that an operator visits could change the cluster.
+ */
+final class CrossSiteRequests {
+    private static final String SITE = "Sec-Fetch-Site";
+    /** The {@code Sec-Fetch-Site} values of this node's own page and of URLs that the user entered. */
+    private static final Set<String> TRUSTED_SITES = Set.of("same-origin", "none");
+
+    private CrossSiteRequests() {}
+
+    /**
+     * Returns whether this is a modifying cross-site request. Reads are allowed, because the browser hides their
+     * responses from the page. Other clients do not send these headers.
+     */
+    static boolean isCrossSiteWrite(String method, HttpHeaders headers) {
+        if (method.equals("GET") || method.equals("HEAD")) {
+            return false;
+        }
+        String site = headers.get(SITE);
+        if (site != null) {
+            return !TRUSTED_SITES.contains(site.toLowerCase(Locale.ROOT));
+        }
+        String origin = headers.get(HttpHeaderNames.ORIGIN); // fallback for browsers before 2023
+        return origin != null && !origin.equalsIgnoreCase("https://" + headers.get(HttpHeaderNames.HOST));
+    }
+}

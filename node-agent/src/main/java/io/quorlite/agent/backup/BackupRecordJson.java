@@ -1,0 +1,21 @@
+package io.quorlite.agent.backup;
+
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.system.SystemRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Decodes this package's system records from JSON. */
+final class BackupRecordJson {
+    private BackupRecordJson() {}
+
+    /** Returns the decoded record, or empty if it is missing or in a format that this version cannot read. */
+    static <T> Optional<T> read(Optional<SystemRecord> stored, Class<T> type) {
+        try {
+            return stored.map(one -> Json.read(new String(one.value().unsafeArray(), StandardCharsets.UTF_8), type));
+        } catch (AgentException unreadable) {
+            return Optional.empty();
+        }
+    }
+}

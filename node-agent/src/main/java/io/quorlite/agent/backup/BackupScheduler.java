@@ -1,0 +1,344 @@
+package io.quorlite.agent.backup;
+
+import io.quorlite.agent.backup.BackupState.Failure;
+import io.quorlite.agent.backup.BackupState.Made;
+import io.quorlite.agent.backup.BackupState.UnderWay;
+import io.quorlite.agent.backup.BackupTiming.AgeTracker;
+import io.quorlite.agent.backup.BackupTiming.Elapsed;
+import io.quorlite.agent.backup.BackupTiming.Priority;
+import io.quorlite.agent.refusal.ErrorTranslator;
+import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.EncryptedBackup;
+import io.quorlite.backup.Passphrase;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.sqlite.Throttle;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the cluster's scheduled backups on a background thread. If a backup is due on this member, the thread claims it
+ * in the replicated {@link BackupState}, writes and verifies the file, records the result and deletes the oldest
+ * backups.
+ */
+public final class BackupScheduler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final long CALL_SECONDS = 10;
+
+    /** The maximum number of attempts to record a backup's result; the cluster may be without a leader for a while. */
+    private static final int REPORT_ATTEMPTS_MAX = 30;
+
+    /** The maximum number of attempts to start a backup while a manual backup is in progress. */
+    private static final int BUSY_ATTEMPTS_MAX = 20;
+
+    private static final long BUSY_RETRY_SECONDS = 30;
+    private static final long CLOSE_MILLIS = 5_000;
+    private static final int PROBLEM_CHARS_MAX = 500;
+
+    private final Datastore store;
+    private final SystemRecords records;
+    private final String node;
+    private final Path staging;
+    private final Thread thread = new Thread(this::run, "backups");
+    private final long startNanos = System.nanoTime();
+    private final AgeTracker success = new AgeTracker();
+    private final AgeTracker failure = new AgeTracker();
+    private final AgeTracker othersStart = new AgeTracker();
+    private volatile BackupSettings settings;
+    private volatile boolean closed;
+    private String lastProblem = "";
+
+    private BackupScheduler(Datastore store, String node, Path staging, BackupSettings settings) {
+        this.store = store;
+        this.records = store.system();
+        this.node = node;
+        this.staging = staging;
+        this.settings = settings;
+    }
+
+    /**
+     * Starts the backup thread.
+     *
+     * @param node this node's name
+     * @param staging a local directory for temporary files, which the node cleans at startup
+     */
+    public static BackupScheduler start(Datastore store, String node, Path staging, BackupSettings settings) {
+        BackupScheduler keeper = new BackupScheduler(store, node, staging, settings);
+        keeper.thread.setDaemon(true);
+        keeper.thread.start();
+        // a changed record may bring the next backup forward
+        store.system().listen(() -> LockSupport.unpark(keeper.thread));
+        return keeper;
+    }
+
+    public BackupSettings settings() {
+        return settings;
+    }
+
+    public void settings(BackupSettings changed) {
+        settings = changed;
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        boolean current = false;
+        while (!closed && !store.terminated().isDone()) {
+            Duration left = POLL_INTERVAL_MIN;
+            try {
+                if (!current) {
+                    records.sync().get(CALL_SECONDS, TimeUnit.SECONDS); // the first check must not see stale records
+                    current = true;
+                }
+                left = backUpIfDue();
+            } catch (ExecutionException | TimeoutException | DatastoreException e) {
+                LOG.debug("cannot read the cluster's backup state", e);
+            } catch (InterruptedException e) {
+                return;
+            } catch (RuntimeException e) {
+                LOG.error("the backup scheduler failed", e);
+                left = POLL_INTERVAL;
+            }
+            Duration pause = left.compareTo(POLL_INTERVAL) > 0
+                    ? POLL_INTERVAL
+                    : left.compareTo(POLL_INTERVAL_MIN) < 0 ? POLL_INTERVAL_MIN : left;
+            LockSupport.parkNanos(pause.toNanos());
+        }
+    }
+
+    /** Takes a backup if one is due on this member. Returns the time until the next check. */
+    private Duration backUpIfDue() throws ExecutionException, TimeoutException, InterruptedException {
+        BackupSettings own = settings;
+        ClusterSchedule schedule =
+                ClusterSchedule.of(records.get(ClusterSchedule.RECORD)).orElseGet(own::schedule);
+        Optional<SystemRecord> stored = records.get(BackupState.RECORD);
+        BackupState state = BackupState.of(stored);
+        ReplicationStatus group = store.status().replication();
+        String self = hex(group.memberId());
+        List<String> members = store.members().stream()
+                .map(Member::id)
+                .map(BackupScheduler::hex)
+                .toList();
+        Duration every = Duration.ofMillis(schedule.everyMillis());
+        int failures = state.failure() == null ? 0 : state.failure().count();
+        Elapsed times = times(state, self, members);
+        Priority place = BackupTiming.priority(self, hex(group.leaderId()), members, state);
+        Duration left = BackupTiming.timeUntilDue(every, times, failures, place);
+        if (!own.on() || !schedule.on() || group.leaderId() == 0 || !members.contains(self)) {
+            return POLL_INTERVAL;
+        }
+        if (left.isNegative() || left.isZero()) {
+            BackupState begun = new BackupState(
+                    state.last(),
+                    state.failure(),
+                    new UnderWay(self, Instant.now().toEpochMilli()));
+            if (commit(stored, begun)) {
+                takeBackup(self, own, schedule);
+            }
+        }
+        return left;
+    }
+
+    private Elapsed times(BackupState state, String self, List<String> members) {
+        long now = Instant.now().toEpochMilli();
+        long nanos = System.nanoTime();
+        Made made = state.last();
+        Failure failed = state.failure();
+        UnderWay other = state.underWay();
+        if (other != null && (other.member().equals(self) || !members.contains(other.member()))) {
+            other = null; // a stale claim, from this member's previous process run or from a removed member
+        }
+        return new Elapsed(
+                Duration.ofNanos(nanos - startNanos),
+                success.age(made, made == null ? 0 : made.atMillis(), now, nanos),
+                failure.age(failed, failed == null ? 0 : failed.atMillis(), now, nanos),
+                othersStart.age(other, other == null ? 0 : other.sinceMillis(), now, nanos));
+    }
+
+    private void takeBackup(String self, BackupSettings own, ClusterSchedule schedule) throws InterruptedException {
+        try {
+            ScheduledFiles files =
+                    new ScheduledFiles(own.directory(), store.status().clusterId());
+            Path file = files.next(Instant.now(), own.passphraseFile() != null);
+            BackupFile.Verified verified = own.passphraseFile() == null
+                    ? verified(file)
+                    : encrypted(file, Passphrase.in(own.passphraseFile()));
+            long atMillis = Instant.now().toEpochMilli();
+            Made made = new Made(
+                    self,
+                    node,
+                    file.toString(),
+                    Files.size(file),
+                    verified.backup().revision(),
+                    atMillis,
+                    schedule.everyMillis());
+            report(state -> new BackupState(made, null, null));
+            LOG.info("backup made file={} revision={} bytes={}", file, made.revision(), made.bytes());
+            lastProblem = "";
+            prune(files, schedule.keep(), file);
+        } catch (IOException | RuntimeException e) {
+            if (closed) {
+                releaseClaim(self);
+                return;
+            }
+            failed(self, own, e);
+        } catch (InterruptedException e) {
+            releaseClaim(self);
+            throw e;
+        }
+    }
+
+    private static void prune(ScheduledFiles files, int keep, Path newest) {
+        try {
+            files.prune(keep, newest);
+        } catch (IOException | RuntimeException e) { // the new backup still succeeded
+            LOG.warn("cannot delete old backups in the directory of {}: {}", newest, ErrorTranslator.describe(e));
+        }
+    }
+
+    /**
+     * Writes an encrypted backup. The plaintext exists only in the staging directory, never in the backup directory.
+     */
+    private BackupFile.Verified encrypted(Path file, Passphrase passphrase) throws IOException, InterruptedException {
+        Path plain = staging.resolve("backup-to-encrypt");
+        BackupFile.Verified verified;
+        try {
+            Files.deleteIfExists(plain);
+            verified = verified(plain);
+            EncryptedBackup.encrypt(plain, file, passphrase, Throttle.whileWriting(store::revision));
+        } finally {
+            Files.deleteIfExists(plain);
+        }
+        return verified;
+    }
+
+    private BackupFile.Verified verified(Path file) throws IOException, InterruptedException {
+        for (int turn = 1; ; turn++) {
+            try {
+                var unused = store.backup(file);
+                break;
+            } catch (DatastoreException e) {
+                if (e.kind() != DatastoreException.Kind.OVERLOADED || turn == BUSY_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                TimeUnit.SECONDS.sleep(BUSY_RETRY_SECONDS);
+            }
+        }
+        boolean whole = false;
+        try {
+            BackupFile.Verified verified = BackupFile.verify(file, Throttle.whileWriting(store::revision));
+            whole = true;
+            return verified;
+        } finally {
+            if (!whole) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    /**
+     * Records a failed attempt in the cluster's state. Logs a warning only if the error differs from the previous one.
+     */
+    private void failed(String self, BackupSettings own, Exception e) throws InterruptedException {
+        String described = ErrorTranslator.describe(e).replaceAll("\\p{Cntrl}", "?");
+        String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
+        if (!problem.equals(lastProblem)) {
+            LOG.warn(
+                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:"
+                            + " node-agent config set backup.directory=DIR",
+                    own.directory(),
+                    problem);
+            lastProblem = problem;
+        }
+        long now = Instant.now().toEpochMilli();
+        report(state -> new BackupState(
+                state.last(),
+                new Failure(
+                        self,
+                        node,
+                        problem,
+                        state.failure() == null ? 1 : state.failure().count() + 1,
+                        now),
+                null));
+    }
+
+    /**
+     * Releases this member's claim on the backup at shutdown, so that other members need not wait for the claim to time
+     * out.
+     */
+    private void releaseClaim(String self) throws InterruptedException {
+        var unusedFlag = Thread.interrupted();
+        Optional<SystemRecord> stored = records.get(BackupState.RECORD);
+        BackupState state = BackupState.of(stored);
+        try {
+            if (state.underWay() != null && state.underWay().member().equals(self)) {
+                var unused = commit(stored, new BackupState(state.last(), state.failure(), null));
+            }
+        } catch (ExecutionException | TimeoutException | DatastoreException e) {
+            LOG.debug("cannot release the claim on the scheduled backup; the claim will time out", e);
+        }
+    }
+
+    /**
+     * Applies {@code change} to the replicated backup state, with retries. If all attempts fail, logs a warning; the
+     * next backup then updates the state.
+     */
+    private void report(UnaryOperator<BackupState> change) throws InterruptedException {
+        for (int attempt = 0; attempt < REPORT_ATTEMPTS_MAX && !closed; attempt++) {
+            try {
+                Optional<SystemRecord> stored = records.get(BackupState.RECORD);
+                if (commit(stored, change.apply(BackupState.of(stored)))) {
+                    return;
+                }
+            } catch (ExecutionException | TimeoutException | DatastoreException e) {
+                LOG.debug("cannot record the backup result in the cluster; retrying", e);
+                TimeUnit.SECONDS.sleep(1);
+            }
+        }
+        LOG.warn("gave up recording the backup result in the cluster");
+    }
+
+    private boolean commit(Optional<SystemRecord> stored, BackupState state)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        SystemTxn.Condition asKnown = new SystemTxn.Condition(
+                BackupState.RECORD, stored.map(SystemRecord::version).orElse(0L));
+        SystemTxn.Change change = new SystemTxn.Change(BackupState.RECORD, state.encode());
+        return records.commit(new SystemTxn(List.of(asKnown), List.of(change))).get(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static String hex(long memberId) {
+        return String.format(Locale.ROOT, "%016x", memberId);
+    }
+
+    /** Interrupts any backup in progress and waits up to five seconds for the thread to exit. */
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

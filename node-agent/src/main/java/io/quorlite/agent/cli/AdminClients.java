@@ -1,0 +1,28 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.admin.AdminClient;
+import io.quorlite.agent.admin.Endpoint;
+import io.quorlite.agent.config.DataFolder;
+
+/** Creates admin API clients for the node that a command addresses. */
+final class AdminClients {
+    private AdminClients() {}
+
+    static AdminClient open(AgentCommand command) {
+        GlobalOptions global = command.global;
+        if (global.endpoint == null) {
+            return local(command);
+        }
+        Endpoint endpoint = Endpoint.parse(global.endpoint);
+        if (endpoint instanceof Endpoint.Local) {
+            return new AdminClient(endpoint, null);
+        }
+        return new AdminClient(endpoint, ClientCertificate.context(global, command.folder()));
+    }
+
+    static AdminClient local(AgentCommand command) {
+        DataFolder folder = command.folder();
+        folder.requireAccess();
+        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.node.AgentLogging;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
+import io.quorlite.agent.refusal.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+
+/** Reports a command's failure in the requested output format. */
+final class ErrorReporter {
+    private ErrorReporter() {}
+
+    /**
+     * Prints the failure and returns the exit code.
+     *
+     * @param newcomer whether this host is joining and has no node to query yet
+     */
+    static int report(Exception failure, GlobalOptions options, boolean newcomer, PrintWriter err) {
+        AgentException plain = ErrorTranslator.toAgentException(failure);
+        AgentException refusal = new AgentException(
+                plain.exitCode(),
+                plain.code(),
+                SuggestedCommands.withNodeOptions(String.valueOf(plain.getMessage()), options, newcomer),
+                SuggestedCommands.withNodeOptions(plain.hint(), options, newcomer));
+        if (options.output.isMachine()) {
+            err.println(ErrorJson.of(refusal));
+        } else if (AgentLogging.isStructured()) { // a running node's stderr is its JSON log
+            AgentLogging.logFatal(refusal, failure);
+        } else {
+            err.println(refusal.text());
+            if (options.verbose.length > 0) {
+                StringWriter stack = new StringWriter();
+                failure.printStackTrace(new PrintWriter(stack));
+                err.print(stack);
+            }
+        }
+        err.flush();
+        return refusal.exitCode() == ExitCode.OK ? 1 : refusal.exitCode().number();
+    }
+}

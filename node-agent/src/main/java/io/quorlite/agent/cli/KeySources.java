@@ -1,0 +1,140 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.admin.AdminClient;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.tables.FileKeys;
+import io.quorlite.agent.tables.KeySource;
+import io.quorlite.agent.tables.NodeKeys;
+import io.quorlite.agent.tables.ScratchSpace;
+import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.backup.EtcdSnapshot;
+import io.quorlite.directory.DirectoryInUseException;
+import io.quorlite.directory.StoppedDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the source from which {@code sql} reads keys: a running node, a stopped node's directory, or a backup.
+ * Temporary copies are unlinked once they are open, so they disappear however the command exits.
+ */
+final class KeySources {
+    /** The default timeout for fetching one page of keys. */
+    private static final Duration PAGE = Duration.ofSeconds(60);
+
+    private KeySources() {}
+
+    static KeySource ofNode(AgentCommand command, String prefix) throws IOException {
+        AdminClient node = AdminClients.open(command);
+        NodeKeys keys = new NodeKeys(node, prefix, command.timeout(PAGE));
+        try {
+            keys.extent();
+            return keys;
+        } catch (AgentException e) {
+            boolean here = e.code().equals("NOT_RUNNING") && command.global.endpoint == null;
+            if (!here || !command.folder().hasData()) {
+                throw e;
+            }
+            throw new AgentException(
+                    e.exitCode(),
+                    e.code(),
+                    String.valueOf(e.getMessage()),
+                    e.hint() + "\nTo read the node's data directory without starting it, add --stopped.");
+        }
+    }
+
+    /**
+     * Opens a copy of a stopped node's data. The node cannot start during the copy, so this is done only on explicit
+     * request.
+     */
+    static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
+        if (command.global.endpoint != null) {
+            throw new AgentException(
+                    ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
+        }
+        DataFolder folder = command.folder();
+        String[] log = new String[1];
+        KeySource keys = throughCopy(
+                copies -> {
+                    try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
+                        stopped.saveRollbackCopy(copies);
+                        log[0] = unappliedEntriesNote(stopped);
+                    } catch (DirectoryInUseException e) {
+                        throw new AgentException(
+                                ExitCode.CONFLICT,
+                                "IN_USE",
+                                "The node is running, starting or stopping: " + e.getMessage() + ".",
+                                "Omit --stopped to query the running node, or retry after it has stopped.");
+                    }
+                    return copies.resolve("quorlite.db");
+                },
+                prefix);
+        command.err()
+                .println("The node is not running. Showing the data in " + folder.root() + " up to revision "
+                        + keys.extent().revision() + "; the cluster may have newer data." + log[0]);
+        command.err().flush();
+        return keys;
+    }
+
+    /**
+     * Returns a note on Raft log entries that are not in the database yet, or an empty string. An unreadable log is not
+     * an error, because the keys can still be read.
+     */
+    private static String unappliedEntriesNote(StoppedDirectory stopped) {
+        try {
+            long entries = stopped.unappliedEntries();
+            return entries == 0
+                    ? ""
+                    : "\nThe node's Raft log has up to " + entries
+                            + " unapplied entries, as is usual after a crash; their changes become visible after the"
+                            + " node starts.";
+        } catch (IOException | RuntimeException e) {
+            return "\nThe node's Raft log may have unapplied entries, but cannot be read: " + e.getMessage();
+        }
+    }
+
+    /**
+     * Opens the keys of a backup.
+     *
+     * @param file a backup, optionally encrypted, or an etcd snapshot
+     */
+    static KeySource ofBackup(Path file, @Nullable Path passphraseFile, String prefix) throws IOException {
+        try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
+            if (EtcdSnapshot.isEtcdSnapshot(decrypted.file())) {
+                return throughCopy(
+                        copies -> {
+                            Path backup = copies.resolve("snapshot.db");
+                            var unused = EtcdSnapshot.toBackup(decrypted.file(), backup);
+                            return backup;
+                        },
+                        prefix);
+            }
+            var unused = BackupFile.read(decrypted.file()); // rejects a file that is not a backup or is truncated
+            return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
+        } catch (DamagedBackupException e) {
+            throw BackupCommand.corrupt(file, e);
+        }
+    }
+
+    private interface Copy {
+        /**
+         * Creates the copy and returns its path.
+         *
+         * @param directory a private directory for the copy
+         */
+        Path into(Path directory) throws IOException;
+    }
+
+    private static KeySource throughCopy(Copy copy, String prefix) throws IOException {
+        ScratchSpace room = ScratchSpace.ofSqlite(System.getenv());
+        room.require();
+        try (CopyDirectory directory = CopyDirectory.in(room.directory())) {
+            return FileKeys.open(copy.into(directory.path()), KeyText.parse(prefix));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.replication.DiskFullException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Diagnoses a failed write to standard output. The JVM's print streams record only that an error occurred, not which.
+ */
+final class OutputErrors {
+    private static final Path OUTPUT = Path.of("/dev/fd/1");
+
+    /** The file type bits of POSIX {@code st_mode}. */
+    private static final int TYPE = 0xf000;
+
+    private static final int PIPE = 0x1000;
+    private static final int SOCKET = 0xc000;
+
+    private OutputErrors() {}
+
+    /**
+     * Ignores the failure if the output is a pipe or socket whose reader has closed it, as {@code head} does.
+     *
+     * @throws AgentException for any other kind of output
+     */
+    static void requireReader() {
+        if (!isPipeOrSocket(OUTPUT)) {
+            throw refusal(probeError());
+        }
+    }
+
+    static boolean isPipeOrSocket(Path output) {
+        try {
+            int type = (Integer) Files.getAttribute(output, "unix:mode") & TYPE;
+            return type == PIPE || type == SOCKET;
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Writes one more byte to obtain the error message; the output is incomplete anyway. Returns an empty string if the
+     * write succeeds.
+     */
+    private static String probeError() {
+        try {
+            new FileOutputStream(FileDescriptor.out).write('\n'); // not closed: this is the process's stdout
+            return "";
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    static AgentException refusal(String reason) {
+        boolean full =
+                // no error on retry: assume that space was freed
+                reason.isEmpty() || DiskFullException.isBehind(new IOException(reason));
+        return new AgentException(
+                full ? ExitCode.NO_SPACE : ExitCode.INTERNAL_ERROR,
+                full ? "NO_SPACE" : "OUTPUT",
+                "Could not write all of the output" + (reason.isEmpty() ? "." : ": " + reason + "."),
+                "");
+    }
+}

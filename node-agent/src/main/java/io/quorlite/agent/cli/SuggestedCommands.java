@@ -1,0 +1,95 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.refusal.Suggestion;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the user's {@code --data-dir} or {@code --endpoint} to each command that a message suggests, so that the
+ * suggestion does not address another node. Commands that {@link Suggestion} marks for another host are left
+ * unchanged. Does no I/O.
+ */
+final class SuggestedCommands {
+    private static final Pattern COMMAND =
+            Pattern.compile("node-agent ((?:token|certs|config|recover|backup|upgrade) [a-z][a-z-]*|[a-z][a-z-]*)");
+
+    private static final Pattern REST_OF_COMMAND = Pattern.compile("^[^;\\n]*?(?=node-agent|;|\\n|$)");
+
+    /** The commands that work only on the local host and therefore never get {@code --endpoint}. */
+    private static final Set<String> LOCAL = Set.of(
+            "init",
+            "join",
+            "leave",
+            "start",
+            "stop",
+            "restart",
+            "reset",
+            "recover",
+            "run",
+            "sysinfo",
+            "config",
+            "install",
+            "uninstall");
+
+    private static final Set<String> NODE_INDEPENDENT = Set.of(
+            "version",
+            "help",
+            "completion",
+            "token inspect",
+            "config default",
+            "backup list",
+            "backup verify",
+            "backup prune");
+
+    private SuggestedCommands() {}
+
+    /**
+     * Returns {@code text} with the node's options added to its suggested commands.
+     *
+     * @param newcomer whether this host is joining and has no node yet; commands that query a node then refer to other
+     *     hosts and are left unchanged
+     */
+    static String withNodeOptions(String text, GlobalOptions options, boolean newcomer) {
+        if ((options.dataDirectory == null && options.endpoint == null) || !text.contains("node-agent ")) {
+            return text;
+        }
+        Matcher command = COMMAND.matcher(text);
+        StringBuilder named = new StringBuilder();
+        while (command.find()) {
+            String words = command.group(1);
+            String first = words.replaceFirst(" .*", "");
+            Matcher rest = REST_OF_COMMAND.matcher(text.substring(command.end()));
+            boolean said = rest.find() && rest.group().matches("(?s).*--(data-dir|endpoint) \\S.*");
+            boolean local = LOCAL.contains(first);
+            boolean known = NodeAgent.isCommand(first) && !NODE_INDEPENDENT.contains(words) && (local || !newcomer);
+            boolean here = !Suggestion.isForAnotherHost(text, command.start());
+            String more = !said && known && here ? options(options, local) : "";
+            command.appendReplacement(named, Matcher.quoteReplacement(command.group() + more));
+        }
+        return command.appendTail(named).toString();
+    }
+
+    /** Returns the options that select the node as the user gave them, including the endpoint's TLS options. */
+    private static String options(GlobalOptions options, boolean local) {
+        StringBuilder text = new StringBuilder();
+        if (!local && options.endpoint != null) {
+            text.append(" --endpoint ").append(quoted(options.endpoint));
+            text.append(file("--cacert", options.caCertificate))
+                    .append(file("--cert", options.certificate))
+                    .append(file("--key", options.key));
+        }
+        return text.append(file("--data-dir", options.dataDirectory)).toString();
+    }
+
+    private static String file(String option, @Nullable Path file) {
+        return file == null ? "" : " " + option + " " + quoted(file.toString());
+    }
+
+    /** Quotes a word for a POSIX shell if necessary. */
+    static String quoted(String word) {
+        return word.matches("[\\p{L}\\p{N}._/:@%+,=~\\[\\]-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

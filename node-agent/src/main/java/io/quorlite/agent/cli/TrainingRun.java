@@ -1,0 +1,306 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.agent.admin.ClusterStatus;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.rehearsal.EtcdCalls;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, a cluster's first
+ * member, and a joining member, so that the JVM records the classes that they load. The launcher runs it once per
+ * build, after which nodes and commands start in about half the time. The nodes stop when the JVM exits. Not
+ * thread-safe.
+ *
+ * <p>The archive stores classes roughly in load order, and only the pages that a process touches become resident. A
+ * node therefore runs first, so that its classes are not interleaved with others.
+ */
+final class TrainingRun {
+    private static final String HOST = "127.0.0.1";
+    private static final int STEP_SECONDS = 60;
+    private static final long POLL_MILLIS = 20;
+
+    /** The idle time in which a new node's background tasks get to run. */
+    private static final long IDLE_MILLIS = 2_000;
+
+    private final Path directory;
+    private final boolean nodesAlone;
+    private final PrintWriter err;
+
+    /**
+     * Creates the training run.
+     *
+     * @param directory the directory for the nodes' data; its path must be short, because it holds Unix sockets
+     * @param nodesAlone whether commands and clients run in separate processes, so that only the nodes' classes are
+     *     recorded
+     * @param err receives errors, which only make the archive less complete
+     */
+    TrainingRun(Path directory, boolean nodesAlone, PrintWriter err) {
+        this.directory = directory;
+        this.nodesAlone = nodesAlone;
+        this.err = err;
+    }
+
+    /**
+     * Runs the nodes in this JVM.
+     *
+     * @param rounds the rounds of typical calls to each node, for a JVM that also records compilation data
+     * @return false if a part failed; the other parts run regardless
+     */
+    boolean run(int rounds) throws InterruptedException {
+        return attempt(() -> standaloneNode(rounds))
+                & (nodesAlone || attempt(this::commandsWithoutNode))
+                & attempt(() -> cluster(rounds));
+    }
+
+    /** Runs only the commands in this JVM, and the nodes in separate processes. Returns false if a part failed. */
+    boolean runCommands() throws InterruptedException {
+        return attempt(this::commandsWithoutNode) & attempt(this::clusterOfProcesses);
+    }
+
+    @FunctionalInterface
+    private interface Part {
+        void play() throws IOException, InterruptedException;
+    }
+
+    private boolean attempt(Part part) throws InterruptedException {
+        try {
+            part.play();
+            return true;
+        } catch (IOException | RuntimeException e) {
+            err.println(e);
+            err.flush();
+            return false;
+        }
+    }
+
+    /** Loads the classes that commands share, by querying a nonexistent node and printing tables. */
+    private void commandsWithoutNode() {
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        for (String line :
+                List.of("status --data-dir /nonexistent -o json", "config show --origin", "sysinfo", "help")) {
+            execute(nowhere, nowhere, line.split(" "));
+        }
+        ClusterStatus empty = Json.read(
+                "{\"clusterId\":\"0000000000000000\",\"quorum\":{\"voters\":1},\"members\":[],\"alarms\":[],\"warnings\":[]}",
+                ClusterStatus.class);
+        StatusTable.of(empty, false, Instant.now(), Colours.OFF);
+    }
+
+    private void standaloneNode(int rounds) throws IOException, InterruptedException {
+        Host alone = new Host("alone");
+        var unused = start(alone);
+        TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
+        if (nodesAlone) {
+            succeed("warm-up", "--calls", Integer.toString(alone.clientPort()));
+        } else {
+            EtcdCalls.make(HOST, alone.clientPort());
+        }
+        call(alone, rounds);
+    }
+
+    private void call(Host host, int rounds, String... options) {
+        if (rounds > 0) {
+            List<String> line =
+                    new ArrayList<>(List.of("warm-up", "--calls=" + host.clientPort(), "--rounds=" + rounds));
+            line.addAll(List.of(options));
+            succeed(line.toArray(String[]::new));
+        }
+    }
+
+    /** Starts a node on a daemon thread and waits until it listens. */
+    private Thread start(Host host) throws InterruptedException {
+        Thread node = new Thread(() -> run(host), "run");
+        node.setDaemon(true);
+        node.start();
+        awaitPort(node, host.clientPort());
+        return node;
+    }
+
+    /** Runs a node as the launcher does, without picocli. */
+    private void run(Host host) {
+        NodeRun line = RunLineParser.read(Map.of(), host.line("run"));
+        if (line == null) {
+            throw new IllegalStateException("PlainRun cannot parse the command line of the warm-up node");
+        }
+        try {
+            line.execute(new PrintWriter(Writer.nullWriter()), null);
+        } catch (Exception e) {
+            err.println(e);
+            err.flush();
+        }
+    }
+
+    private static void awaitPort(Thread node, int port) throws InterruptedException {
+        long deadlineNanos = deadline();
+        while (true) {
+            try (Socket socket = new Socket(HOST, port)) {
+                return;
+            } catch (IOException e) {
+                requireRunning(node, deadlineNanos, "it is not listening on port " + port);
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(STEP_SECONDS);
+    }
+
+    private static void requireRunning(Thread node, long deadlineNanos, String problem) {
+        if (!node.isAlive() || System.nanoTime() > deadlineNanos) {
+            throw new AgentException(ExitCode.TIMEOUT, "the warm-up node is not running: " + problem);
+        }
+    }
+
+    private void cluster(int rounds) throws IOException, InterruptedException {
+        Host first = new Host("first");
+        NodeSetup setup = NodeSetup.of(new DataFolder(first.data()), first.settings());
+        setup.checkHost();
+        setup.write();
+        begin(first);
+        String token = token(first);
+
+        Host newcomer = new Host("newcomer");
+        succeed(newcomer.line("join", token, "--no-start"));
+        begin(newcomer);
+        succeed(newcomer.line("join", token)); // finds the node running and waits for its role
+        for (Host member : List.of(first, newcomer)) {
+            call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
+        }
+        if (!nodesAlone) {
+            runStatusCommands(newcomer);
+        }
+    }
+
+    private void clusterOfProcesses() throws IOException {
+        Host first = new Host("first");
+        Host newcomer = new Host("newcomer");
+        try {
+            succeed(first.line("init"));
+            succeed(newcomer.line("join", token(first)));
+            runStatusCommands(newcomer);
+        } finally {
+            for (Host host : List.of(newcomer, first)) {
+                execute(new StringWriter(), "stop", "--data-dir", host.data().toString());
+            }
+        }
+    }
+
+    private void runStatusCommands(Host host) {
+        for (String command : List.of("members", "status", "token list")) {
+            succeed((command + " --data-dir " + host.data()).split(" "));
+        }
+    }
+
+    private String token(Host member) {
+        return succeed("add-node", "-o", "quiet", "--data-dir", member.data().toString())
+                .strip();
+    }
+
+    /** Starts a node and waits until it serves requests. */
+    private void begin(Host host) throws InterruptedException {
+        Thread node = start(host);
+        String[] ready = {"status", "--wait", "ready", "--data-dir", host.data().toString()};
+        long deadlineNanos = deadline();
+        while (execute(new StringWriter(), ready) == ExitCode.UNREACHABLE.number()) { // the admin socket is not up yet
+            requireRunning(node, deadlineNanos, "no response from the admin socket in " + host.data());
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private String succeed(String... words) {
+        StringWriter out = new StringWriter();
+        int exitCode = execute(out, words);
+        if (exitCode != ExitCode.OK.number()) {
+            throw new AgentException(ExitCode.of(exitCode), words[0] + " failed");
+        }
+        return out.toString();
+    }
+
+    private int execute(StringWriter out, String... words) {
+        return nodesAlone ? executeOutside(out, words) : execute(new PrintWriter(out), err, words);
+    }
+
+    private static int executeOutside(StringWriter out, String... words) {
+        List<String> command = new ArrayList<>(BackgroundProcess.launcher());
+        command.addAll(List.of(words));
+        try {
+            Process process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            out.write(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+            return process.waitFor();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.TIMEOUT.number();
+        }
+    }
+
+    private static int execute(PrintWriter out, PrintWriter err, String... words) {
+        return CommandLines.execute(Map.of(), parser -> parser.setOut(out).setErr(err), words);
+    }
+
+    /** The data directory and ports of one node. They are passed as options, which override the environment. */
+    private final class Host {
+        private final Map<Key, String> settings = new EnumMap<>(Key.class);
+        private final int clientPort = freePort();
+        private final Path data;
+
+        Host(String name) throws IOException {
+            data = directory.resolve(name);
+            settings.put(Key.NAME, name);
+            settings.put(Key.DATA_DIR, data.toString());
+            settings.put(Key.ADVERTISE_HOST, HOST);
+            settings.put(Key.LISTEN_CLIENT, HOST + ":" + clientPort);
+            settings.put(Key.LISTEN_PEER, HOST + ":" + freePort());
+            settings.put(Key.LISTEN_ADMIN, HOST + ":" + freePort());
+        }
+
+        Path data() {
+            return data;
+        }
+
+        int clientPort() {
+            return clientPort;
+        }
+
+        Map<Key, String> settings() {
+            return settings;
+        }
+
+        /** Returns {@code command} followed by this node's settings as options. */
+        String[] line(String... command) {
+            List<String> line = new ArrayList<>(List.of(command));
+            settings.forEach((key, value) -> line.addAll(List.of(key.option(), value)));
+            return line.toArray(String[]::new);
+        }
+
+        private static int freePort() throws IOException {
+            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            }
+        }
+    }
+}

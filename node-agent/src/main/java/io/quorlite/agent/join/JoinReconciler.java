@@ -1,0 +1,181 @@
+package io.quorlite.agent.join;
+
+import io.quorlite.agent.pki.PkiRecordJson;
+import io.quorlite.agent.pki.Revocations;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.token.TokenId;
+import io.quorlite.datastore.ClusterMembers;
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.roles.MemberAttributes;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import io.quorlite.system.SystemTxn.Change;
+import io.quorlite.system.SystemTxn.Condition;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes or rolls back pending joins. Acts only on the current leader, on a background thread.
+ *
+ * <ul>
+ *   <li>An admitted node is added to the Raft group as a learner as soon as it responds.
+ *   <li>Its join record is deleted once it has been assigned its first role.
+ *   <li>If the deadline passes first, the node is removed and its use of the token is refunded, so that no half-joined
+ *       member remains.
+ * </ul>
+ */
+public final class JoinReconciler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinReconciler.class);
+    private static final long POLL_MILLIS = 200;
+    /**
+     * The maximum backoff between attempts to add an unresponsive node. Each attempt blocks other membership changes.
+     */
+    private static final long RETRY_MILLIS_MAX = 5_000;
+
+    /** The current or last failed attempt to add a joining node to the Raft group, with its backoff. */
+    private static final class AddAttempt {
+        private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
+        private long pauseMillis = POLL_MILLIS;
+        private long nextMillis;
+    }
+
+    private final SystemRecords records;
+    private final ClusterMembers members;
+    private final ClusterState state;
+    private final JoinTokens tokens;
+    private final InstantSource clock;
+    private final ScheduledExecutorService thread;
+    private final Map<Long, AddAttempt> addAttempts = new HashMap<>();
+
+    public JoinReconciler(
+            SystemRecords records, ClusterMembers members, ClusterState state, JoinTokens tokens, InstantSource clock) {
+        this.records = records;
+        this.members = members;
+        this.state = state;
+        this.tokens = tokens;
+        this.clock = clock;
+        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread named = new Thread(task, "join-keeper");
+            named.setDaemon(true);
+            return named;
+        });
+    }
+
+    public void start() {
+        var unused =
+                thread.scheduleWithFixedDelay(this::reconcileAndLog, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void reconcileAndLog() {
+        try {
+            reconcile();
+        } catch (AgentException e) {
+            LOG.info("cannot process pending joins, will retry: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("failed to process pending joins", e);
+        }
+    }
+
+    /** Advances each pending join by one step: adds, completes or rolls back the node. */
+    void reconcile() {
+        List<SystemRecord> onTheirWay = records.list(PendingJoin.RECORDS);
+        if (onTheirWay.isEmpty() || state.leaderId() != state.memberId()) {
+            addAttempts.clear();
+            return;
+        }
+        for (SystemRecord found : onTheirWay) {
+            PendingJoin joining = PkiRecordJson.read(found, PendingJoin.class);
+            Optional<Member> member = members.all().stream()
+                    .filter(each -> each.id() == joining.id())
+                    .findFirst();
+            if (member.isPresent() && hasRole(member.get())) {
+                complete(found, joining);
+            } else if (!idle(joining)) {
+                continue; // wait for the result of the membership change in flight
+            } else if (clock.millis() > joining.deadline()) {
+                rollBack(found, joining, member.isPresent());
+            } else if (member.isEmpty()) {
+                add(joining);
+            }
+        }
+    }
+
+    private boolean idle(PendingJoin joining) {
+        AddAttempt adding = addAttempts.get(joining.id());
+        return adding == null || adding.change.isDone();
+    }
+
+    private void add(PendingJoin joining) {
+        AddAttempt adding = addAttempts.computeIfAbsent(joining.id(), id -> new AddAttempt());
+        if (clock.millis() < adding.nextMillis) {
+            return;
+        }
+        adding.nextMillis = clock.millis() + adding.pauseMillis;
+        adding.pauseMillis = Math.min(RETRY_MILLIS_MAX, 2 * adding.pauseMillis);
+        adding.change = members.addLearner(
+                new Member(joining.id(), joining.name(), PeerAddress.parse(joining.peerAddress()), true));
+        adding.change = adding.change.whenComplete((added, failure) -> {
+            if (failure != null) {
+                LOG.debug("cannot add joining node {} as a learner yet: {}", joining.name(), failure.toString());
+            }
+        });
+    }
+
+    private boolean hasRole(Member member) {
+        return !member.learner()
+                || new AttributeRecords(records)
+                        .find(member.id())
+                        .map(known -> !known.joining())
+                        .orElse(false);
+    }
+
+    private void complete(SystemRecord found, PendingJoin joining) {
+        addAttempts.remove(joining.id());
+        Condition unchanged = new Condition(found.name(), found.version());
+        if (Commits.commit(records, new SystemTxn(List.of(unchanged), List.of(new Change(found.name(), null))))) {
+            LOG.info("{} has joined", joining.name());
+        }
+    }
+
+    /**
+     * Rolls back a join. Removes the node from the Raft group first, because its records must exist as long as it is a
+     * member.
+     */
+    private void rollBack(SystemRecord found, PendingJoin joining, boolean inGroup) {
+        addAttempts.remove(joining.id());
+        if (inGroup) {
+            Commits.get(members.remove(joining.id()));
+        }
+        List<Condition> conditions = new ArrayList<>(List.of(new Condition(found.name(), found.version())));
+        List<Change> changes = new ArrayList<>(
+                List.of(new Change(found.name(), null), new Change(MemberAttributes.recordName(joining.id()), null)));
+        tokens.find(TokenId.parse(joining.tokenId())).ifPresent(token -> {
+            conditions.add(token.unchanged());
+            changes.add(token.to(token.token().without(joining.memberId())));
+        });
+        changes.addAll(new Revocations(records, clock).ofMember(joining.id(), "its join was taken back"));
+        if (Commits.commit(records, new SystemTxn(conditions, changes))) {
+            LOG.info(
+                    "node {} did not finish joining in time: it was removed, and its use of token {} was refunded",
+                    joining.name(),
+                    joining.tokenId());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

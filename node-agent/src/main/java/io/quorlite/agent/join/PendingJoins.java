@@ -1,0 +1,60 @@
+package io.quorlite.agent.join;
+
+import io.quorlite.agent.pki.PkiRecordJson;
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.util.List;
+import java.util.Optional;
+
+/** Access to pending joins: nodes that have been admitted but are not full members yet. Thread-safe. */
+public final class PendingJoins {
+    private final SystemRecords records;
+
+    public PendingJoins(SystemRecords records) {
+        this.records = records;
+    }
+
+    List<PendingJoin> all() {
+        return records.list(PendingJoin.RECORDS).stream()
+                .map(found -> PkiRecordJson.read(found, PendingJoin.class))
+                .toList();
+    }
+
+    /** Returns the names of the joining nodes. */
+    public List<String> names() {
+        return all().stream().map(PendingJoin::name).toList();
+    }
+
+    /** Finds a pending join by node name or hexadecimal member ID. */
+    public Optional<PendingJoin> find(String text) {
+        return all().stream()
+                .filter(each -> each.name().equals(text) || each.memberId().equals(text))
+                .findFirst();
+    }
+
+    public boolean isJoining(long memberId) {
+        return records.get(PendingJoin.recordName(memberId)).isPresent();
+    }
+
+    /**
+     * Cancels a pending join by expiring its deadline, so that {@link JoinReconciler} rolls it back and refunds its use of
+     * the token. Blocks until the new deadline is committed.
+     */
+    public void cancel(long memberId) {
+        String name = PendingJoin.recordName(memberId);
+        Optional<SystemRecord> found = records.get(name);
+        while (found.isPresent()) {
+            SystemTxn txn = new SystemTxn(
+                    List.of(new SystemTxn.Condition(name, found.get().version())),
+                    List.of(new SystemTxn.Change(
+                            name,
+                            PkiRecordJson.write(PkiRecordJson.read(found.get(), PendingJoin.class)
+                                    .expired()))));
+            if (Commits.commit(records, txn)) {
+                return;
+            }
+            found = records.get(name);
+        }
+    }
+}

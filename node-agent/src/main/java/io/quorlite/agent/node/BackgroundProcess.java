@@ -1,0 +1,302 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.admin.AdminClient;
+import io.quorlite.agent.admin.Endpoint;
+import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and stops a node as a background process. The process runs in its own session, so that closing the terminal
+ * does not kill it. It logs to a file in its data directory and is identified by the PID file there.
+ */
+public final class BackgroundProcess {
+    /** The system property in which the launcher script passes its own path. */
+    private static final String LAUNCHER = "node.agent.launcher";
+
+    private static final long POLL_MILLIS = 25;
+    private static final int LOG_LINES = 15;
+    /**
+     * Matches ordinary log lines, which start with a timestamp or continue a stack trace. The process's final error
+     * message does not match.
+     */
+    private static final Pattern LOG_LINE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT|\\s|$)");
+
+    private static final String NOT_STARTED = "The node did not start";
+    private static final Duration CALL = Duration.ofSeconds(5);
+
+    /** Detects that a node's start has failed. */
+    @FunctionalInterface
+    public interface Failure {
+        /** Returns the error to report, or empty if the start may still succeed. */
+        Optional<AgentException> found() throws IOException, InterruptedException;
+    }
+
+    private final DataFolder folder;
+    private long logBefore; // the log's size in bytes when this instance started the process
+
+    public BackgroundProcess(DataFolder folder) {
+        this.folder = folder;
+    }
+
+    /** Returns the running process that holds the data directory, if any. */
+    public Optional<ProcessHandle> process() throws IOException {
+        if (!Files.exists(folder.pid())) {
+            return Optional.empty();
+        }
+        try {
+            long pid = Long.parseLong(Files.readString(folder.pid()).strip());
+            boolean holds = DirectoryHolder.isKnown() ? DirectoryHolder.holds(pid, folder.root()) : mayBeAgent(pid);
+            return ProcessHandle.of(pid).filter(process -> holds && isRunning(process));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether the process is alive and not a zombie, which {@code isAlive} would still report as alive. */
+    private static boolean isRunning(ProcessHandle process) {
+        if (!process.isAlive()) {
+            return false;
+        }
+        try {
+            String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
+            return !stat.substring(stat.lastIndexOf(')') + 1).startsWith(" Z");
+        } catch (IOException e) {
+            return process.isAlive(); // not Linux, or the process has just exited
+        }
+    }
+
+    /**
+     * Returns whether the process's command looks like a node. This is the fallback without {@code /proc/locks}; it is
+     * needed because a PID may be reused by another program.
+     */
+    private static boolean mayBeAgent(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().command())
+                .map(command -> command.contains("java") || command.contains("node-agent"))
+                .orElse(true);
+    }
+
+    /**
+     * Checks that the current user may start the node.
+     *
+     * @throws AgentException if the data directory belongs to another user, who could then no longer start the node
+     */
+    public void requireOwner() throws IOException {
+        DirectoryOwner.require(folder);
+    }
+
+    /**
+     * Starts the node's process and returns without waiting.
+     *
+     * @throws AgentException if the data directory belongs to another user
+     */
+    public Process start() throws IOException {
+        Files.createDirectories(folder.root());
+        List<String> command = new ArrayList<>(launcher());
+        command.addAll(List.of("run", "--data-dir", folder.root().toString()));
+        return start(command, variables -> {}, folder.root());
+    }
+
+    /**
+     * Starts the node with the given command line, for example to run another version.
+     *
+     * @param line the command, whose process becomes the node
+     * @param environment modifies the environment variables inherited from this process
+     * @throws AgentException if the data directory belongs to another user
+     */
+    public Process start(List<String> line, Consumer<Map<String, String>> environment, Path directory)
+            throws IOException {
+        requireOwner();
+        List<String> command = new ArrayList<>();
+        setsid().ifPresent(command::add);
+        command.addAll(line);
+        File log = folder.log().toFile();
+        logBefore = log.length();
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+                .redirectError(ProcessBuilder.Redirect.appendTo(log));
+        environment.accept(builder.environment());
+        return builder.start();
+    }
+
+    private static Optional<String> setsid() {
+        for (String directory :
+                System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(File.pathSeparator)) {
+            Path program = Path.of(directory, "setsid");
+            if (Files.isExecutable(program)) {
+                return Optional.of(program.toString());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the command that runs {@code node-agent}: the launcher script if there is one, otherwise this process's
+     * JVM and class path.
+     */
+    public static List<String> launcher() {
+        String launcher = System.getProperty(LAUNCHER);
+        if (launcher != null) {
+            return List.of(launcher);
+        }
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:+UseSerialGC",
+                "-Xss512k",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.quorlite.agent.Main");
+    }
+
+    /**
+     * Waits until the node is ready, or only until its admin API responds.
+     *
+     * @param process the result of {@link #start}; null for a process that was started elsewhere
+     * @param serving true to wait until the node serves clients, false to wait only for a response
+     * @throws AgentException if the process exits (the message includes the end of its log) or {@code limit} elapses
+     */
+    public NodeStatus awaitReady(@Nullable Process process, boolean serving, Duration limit, Consumer<NodeStatus> seen)
+            throws IOException, InterruptedException {
+        return awaitReady(
+                () -> process == null || process.isAlive()
+                        ? Optional.empty()
+                        : Optional.of(startFailure(process.exitValue())),
+                folder.log().toString(),
+                serving,
+                limit,
+                seen);
+    }
+
+    /**
+     * Waits until a node that was started elsewhere, for example by a service manager, is ready or at least responds.
+     *
+     * @param log the location of the node's log, for error messages
+     */
+    public NodeStatus awaitReady(
+            Failure failure, String log, boolean serving, Duration limit, Consumer<NodeStatus> seen)
+            throws IOException, InterruptedException {
+        AdminClient client = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        String last = "its admin API has not responded yet";
+        while (System.nanoTime() < deadlineNanos) {
+            try {
+                NodeStatus status = client.get("/v1/node", NodeStatus.class, CALL);
+                seen.accept(status);
+                if (status.ready() || !serving) {
+                    return status;
+                }
+                last = status.leaderId() == null ? "it has no leader" : "it is not serving clients yet";
+            } catch (AgentException e) {
+                Optional<AgentException> found = failure.found();
+                if (found.isPresent()) {
+                    throw found.get();
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        throw new AgentException(
+                ExitCode.TIMEOUT,
+                "TIMEOUT",
+                "The node is not ready after " + limit.toSeconds() + " s: " + last
+                        + ". Startup continues in the background.",
+                "Log: " + log + "; to check progress: node-agent status --data-dir " + folder.root());
+    }
+
+    private AgentException startFailure(int exitValue) throws IOException {
+        return startFailure(exitValue, sinceStart(), folder.log().toString());
+    }
+
+    /**
+     * Builds the error for a process that exited during startup.
+     *
+     * @param lines the process's output
+     * @param log the location of the node's log, for the message
+     */
+    public static AgentException startFailure(int exitValue, List<String> lines, String log) {
+        ExitCode exitCode = ExitCode.of(exitValue) == ExitCode.OK ? ExitCode.INTERNAL_ERROR : ExitCode.of(exitValue);
+        int spoken = lines.size();
+        while (spoken > 0 && !LOG_LINE.matcher(lines.get(spoken - 1)).find()) {
+            spoken--;
+        }
+        // Report only the final message, except after an internal error, for which the preceding log lines may explain
+        // more.
+        if (spoken < lines.size() && (spoken == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
+            String words = String.join("\n", lines.subList(spoken, lines.size()));
+            return new AgentException(
+                    exitCode,
+                    "START_FAILED",
+                    words.startsWith(NOT_STARTED) ? words : NOT_STARTED + ": " + words,
+                    "Log: " + log);
+        }
+        return new AgentException(
+                exitCode, "START_FAILED", NOT_STARTED + ". Last lines of its log (" + log + "):\n" + tail(lines), "");
+    }
+
+    /** Returns the log lines written since the process was started, with JSON lines converted to text. */
+    private List<String> sinceStart() throws IOException {
+        if (!Files.exists(folder.log())) {
+            return List.of();
+        }
+        try (InputStream log = Files.newInputStream(folder.log())) {
+            // the log is shorter if it was rotated
+            log.skipNBytes(Files.size(folder.log()) < logBefore ? 0 : logBefore);
+            return new String(log.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .flatMap(line -> JsonLogLayout.text(line).lines())
+                    .toList();
+        }
+    }
+
+    /** Returns the last lines of the log, indented and without stack frames. */
+    private static String tail(List<String> lines) {
+        List<String> words =
+                lines.stream().filter(line -> !line.startsWith("\t")).toList();
+        if (words.isEmpty()) {
+            return "    (no output)";
+        }
+        return "    " + String.join("\n    ", words.subList(Math.max(0, words.size() - LOG_LINES), words.size()));
+    }
+
+    /**
+     * Sends SIGTERM for a graceful shutdown and waits for the process to exit.
+     *
+     * @param waiting called after three seconds of waiting and then every five seconds
+     * @return whether the process exited within {@code limit}; if not, it is left shutting down
+     */
+    public boolean stop(ProcessHandle process, Duration limit, Runnable waiting) throws InterruptedException {
+        process.destroy();
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        long nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        while (isRunning(process)) {
+            if (System.nanoTime() > deadlineNanos) {
+                return false;
+            }
+            if (System.nanoTime() > nextWordNanos) {
+                waiting.run();
+                nextWordNanos += TimeUnit.SECONDS.toNanos(5);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
+}

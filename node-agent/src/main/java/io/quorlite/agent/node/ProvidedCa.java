@@ -1,0 +1,54 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.pki.ClusterCa;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A CA that the user supplied to {@code init}. It is stored in files in {@code pki/} until it has been written to the
+ * cluster's system records; the files are then deleted.
+ */
+public final class ProvidedCa {
+    private static final String CERTIFICATE = "given-ca.crt";
+    private static final String KEY = "given-ca.key";
+
+    private ProvidedCa() {}
+
+    /**
+     * Validates the CA and stores it in {@code pki/}.
+     *
+     * @throws CertificateException if the certificate and key cannot be used as a CA
+     */
+    public static void store(DataFolder folder, String certificatePem, String keyPem)
+            throws IOException, CertificateException {
+        ClusterCa.load(certificatePem, keyPem, Instant.now());
+        Files.createDirectories(folder.pki());
+        Files.setPosixFilePermissions(folder.pki(), PosixFilePermissions.fromString("rwxr-x---"));
+        Files.writeString(folder.pki().resolve(CERTIFICATE), certificatePem);
+        Path key = folder.pki().resolve(KEY);
+        Files.deleteIfExists(key);
+        Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(key, keyPem);
+    }
+
+    static @Nullable ClusterCa read(DataFolder folder) throws IOException, CertificateException {
+        Path certificate = folder.pki().resolve(CERTIFICATE);
+        return Files.exists(certificate) && Files.exists(folder.pki().resolve(KEY))
+                ? ClusterCa.load(
+                        Files.readString(certificate),
+                        Files.readString(folder.pki().resolve(KEY)),
+                        Instant.now())
+                : null;
+    }
+
+    public static void delete(DataFolder folder) throws IOException {
+        Files.deleteIfExists(folder.pki().resolve(KEY));
+        Files.deleteIfExists(folder.pki().resolve(CERTIFICATE));
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.admin.AdminClient;
+import io.quorlite.agent.admin.Endpoint;
+import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.node.Peers.Peer;
+import io.quorlite.agent.pki.CertificateRole;
+import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects whether a cluster was replaced because {@code recover force-single} made one of its members the only member
+ * of a new cluster. That member keeps its ID, its address and the old cluster's CA. The proof is therefore a TLS
+ * handshake at the member's known address, in which it presents a certificate from that CA with the same member ID and
+ * a different cluster ID. No incoming message can trigger this conclusion: the node itself connects, and only to
+ * members that are neither removed nor revoked.
+ *
+ * <p>A successor is ignored while the old cluster has a leader. Two clusters then exist, and an operator must choose
+ * one. Methods block for some seconds at most. Thread-safe.
+ */
+final class SplitBrainCheck {
+    private static final Duration CALL = Duration.ofMillis(1_500);
+    /**
+     * The handshake timeout. It is longer than the connect timeout because the peer may be busy, and its response
+     * decides whether this node votes.
+     */
+    private static final Duration HANDSHAKE = Duration.ofSeconds(5);
+
+    /**
+     * The timeout for asking peers for their leader, which happens only after a successor was found. It is long so that
+     * a busy but healthy cluster is not stopped.
+     */
+    private static final Duration LEADER_QUERY_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final int THREADS_MAX = 8;
+
+    private final SSLContext tls;
+
+    /**
+     * Creates the check.
+     *
+     * @param tls a context that presents this node's certificate and trusts its cluster's CAs
+     */
+    SplitBrainCheck(SSLContext tls) {
+        this.tls = tls;
+    }
+
+    /**
+     * The member that formed a new single-node cluster.
+     *
+     * @param clusterId the new cluster's ID, as 16 hexadecimal digits
+     */
+    record Successor(String name, String address, String clusterId) {}
+
+    /**
+     * Returns the member that replaced the old cluster. Returns empty if no reachable peer did, or if the old cluster
+     * still has a leader.
+     */
+    Optional<Successor> find(Peers peers) throws InterruptedException {
+        List<Successor> found = queryAll(peers.others(), peer -> probe(peer, peers.clusterId()));
+        return found.isEmpty() || hasLeader(peers) ? Optional.empty() : Optional.of(found.get(0));
+    }
+
+    /** Returns a peer that has formed a new cluster, whether or not the old cluster has a leader. */
+    Optional<Successor> findIgnoringLeader(Peers peers) throws InterruptedException {
+        return queryAll(peers.others(), peer -> probe(peer, peers.clusterId())).stream()
+                .findFirst();
+    }
+
+    private @Nullable Successor probe(Peer peer, String clusterId) throws IOException {
+        PeerAddress address = PeerAddress.parse(peer.peer());
+        try (Socket connection = new Socket()) {
+            connection.connect(new InetSocketAddress(address.host(), address.port()), (int) CALL.toMillis());
+            connection.setSoTimeout((int) HANDSHAKE.toMillis());
+            try (SSLSocket secured =
+                    (SSLSocket) tls.getSocketFactory().createSocket(connection, address.host(), address.port(), true)) {
+                secured.setEnabledProtocols(new String[] {"TLSv1.3"});
+                secured.startHandshake();
+                Certificate shown = secured.getSession().getPeerCertificates()[0];
+                return shown instanceof X509Certificate certificate ? successor(certificate, peer, clusterId) : null;
+            }
+        }
+    }
+
+    /**
+     * Returns the successor if the verified certificate names the expected member in a different cluster, otherwise
+     * null. Pure.
+     */
+    static @Nullable Successor successor(X509Certificate certificate, Peer asked, String clusterId) {
+        LeafIdentity shown = LeafIdentity.of(certificate).orElse(null);
+        if (shown == null
+                || shown.role() != CertificateRole.NODE
+                || !LeafIdentity.hex(shown.memberId()).equals(asked.id())
+                || LeafIdentity.hex(shown.clusterId()).equals(clusterId)) {
+            return null;
+        }
+        return new Successor(asked.name(), asked.peer(), LeafIdentity.hex(shown.clusterId()));
+    }
+
+    private boolean hasLeader(Peers peers) throws InterruptedException {
+        return !queryAll(peers.others(), peer -> leaderKnownBy(peer, peers.clusterId()))
+                .isEmpty();
+    }
+
+    private @Nullable String leaderKnownBy(Peer peer, String clusterId) {
+        if (peer.admin() == null) {
+            return null;
+        }
+        NodeStatus status = new AdminClient(Endpoint.parse("https://" + peer.admin()), tls)
+                .get("/v1/node", NodeStatus.class, LEADER_QUERY_TIMEOUT);
+        return status.clusterId().equals(clusterId) ? status.leaderId() : null;
+    }
+
+    private interface PeerQuery<T> {
+        @Nullable T ask(Peer peer) throws IOException;
+    }
+
+    /** Queries all peers in parallel and returns the non-null results. */
+    private static <T> List<T> queryAll(List<Peer> peers, PeerQuery<T> question) throws InterruptedException {
+        if (peers.isEmpty()) {
+            return List.of();
+        }
+        ExecutorService callers = Executors.newFixedThreadPool(Math.min(THREADS_MAX, peers.size()), task -> {
+            Thread thread = new Thread(task, "succession");
+            thread.setDaemon(true);
+            return thread;
+        });
+        try {
+            List<Future<@Nullable T>> asked = callers.invokeAll(peers.stream()
+                    .map(peer -> (Callable<@Nullable T>) () -> answer(question, peer))
+                    .toList());
+            return asked.stream()
+                    .map(SplitBrainCheck::<T>now)
+                    .filter(Objects::nonNull)
+                    .toList();
+        } finally {
+            callers.shutdownNow();
+        }
+    }
+
+    private static <T> @Nullable T answer(PeerQuery<T> question, Peer peer) {
+        try {
+            return question.ask(peer);
+        } catch (IOException | AgentException e) {
+            return null; // the peer is unreachable or has no trusted certificate
+        }
+    }
+
+    private static <T> @Nullable T now(Future<@Nullable T> answered) {
+        try {
+            return answered.get();
+        } catch (ExecutionException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.quorlite.agent.pki;
+
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Access to the PKI system records: the cluster's CAs with their encrypted private keys, and the certificates that they
+ * issued. Reads are local to this member and may be stale. Thread-safe.
+ */
+public final class CaRecords {
+    static final String AUTHORITIES = "pki/ca/";
+
+    private final SystemRecords records;
+
+    public CaRecords(SystemRecords records) {
+        this.records = records;
+    }
+
+    /** The role of a recorded CA. */
+    enum State {
+        /** Trusted, and issues certificates. Only one CA is in this state at a time. */
+        SIGNS,
+        /** Trusted only: the next or the previous signing CA during a rotation. */
+        BELIEVED
+    }
+
+    /**
+     * A CA, stored in the record {@code pki/ca/<pin>}.
+     *
+     * @param certificate the CA's certificate, in PEM
+     * @param sealedKey the CA's private key as encrypted by {@link EncryptedKey}, in Base64
+     * @param shares the key-encryption key, encrypted for each member, by member ID; null except during a CA rotation
+     */
+    record CaRecord(
+            String certificate,
+            String sealedKey,
+            State state,
+            @Nullable Map<String, KeyShare> shares) {
+        CaRecord in(State next) {
+            return new CaRecord(certificate, sealedKey, next, shares);
+        }
+
+        CaRecord with(@Nullable Map<String, KeyShare> others) {
+            return new CaRecord(certificate, sealedKey, state, others);
+        }
+
+        Map<String, KeyShare> sharesOrNone() {
+            return shares == null ? Map.of() : shares;
+        }
+
+        boolean isDecryptableBy(KeyEncryptionKey kek) {
+            try {
+                var unused = decrypt(kek);
+                return true;
+            } catch (CertificateException e) {
+                return false;
+            }
+        }
+
+        ClusterCa decrypt(KeyEncryptionKey kek) throws CertificateException {
+            X509Certificate own = parsed();
+            try {
+                byte[] key = EncryptedKey.decrypt(
+                        kek, Bytes.wrap(Base64.getDecoder().decode(sealedKey)), purpose(SpkiPin.of(own)));
+                return ClusterCa.of(own, Pem.privateKey(new String(key, StandardCharsets.UTF_8)));
+            } catch (GeneralSecurityException e) {
+                throw new CertificateException(
+                        "cannot decrypt the CA private key with the key-encryption key in pki/kek", e);
+            }
+        }
+
+        X509Certificate parsed() {
+            try {
+                return Pem.certificates(certificate).get(0);
+            } catch (CertificateException e) {
+                throw new IllegalArgumentException("a stored CA certificate is corrupt", e);
+            }
+        }
+    }
+
+    static CaRecord encrypted(ClusterCa authority, KeyEncryptionKey kek, State state) {
+        Bytes key = EncryptedKey.encrypt(
+                kek, Pem.of(authority.key()).getBytes(StandardCharsets.UTF_8), purpose(authority.pin()));
+        return new CaRecord(
+                Pem.of(List.of(authority.certificate())),
+                Base64.getEncoder().encodeToString(key.unsafeArray()),
+                state,
+                null);
+    }
+
+    private static String purpose(SpkiPin pin) {
+        return "authority key " + pin;
+    }
+
+    static String recordName(SpkiPin pin) {
+        return AUTHORITIES + pin.hex();
+    }
+
+    /**
+     * Returns the certificates of all trusted CAs, the signing CA first. Empty if the records have not reached this
+     * member yet.
+     */
+    public List<X509Certificate> trusted() {
+        List<X509Certificate> believed = new ArrayList<>();
+        for (SystemRecord found : records.list(AUTHORITIES)) {
+            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
+            believed.add(authority.state() == State.SIGNS ? 0 : believed.size(), authority.parsed());
+        }
+        return believed;
+    }
+
+    /** Returns an opaque identifier for each trusted CA. */
+    public Set<String> names() {
+        return records.list(AUTHORITIES).stream().map(SystemRecord::name).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the pin of the current signing CA. */
+    public Optional<SpkiPin> signingPin() {
+        return signingRecord().map(authority -> SpkiPin.of(authority.parsed()));
+    }
+
+    private Optional<CaRecord> signingRecord() {
+        return records.list(AUTHORITIES).stream()
+                .map(found -> PkiRecordJson.read(found, CaRecord.class))
+                .filter(authority -> authority.state() == State.SIGNS)
+                .findFirst();
+    }
+
+    /**
+     * Returns the signing CA with its decrypted private key.
+     *
+     * @throws CertificateException if this member has no CA record yet, or {@code kek} does not decrypt the key
+     */
+    public ClusterCa signing(KeyEncryptionKey kek) throws CertificateException {
+        return signingRecord()
+                .orElseThrow(
+                        () -> new CertificateException("the cluster's CA has not been replicated to this node yet"))
+                .decrypt(kek);
+    }
+
+    /** Returns whether a signing CA exists and {@code kek} decrypts its private key. */
+    boolean isDecryptableBy(KeyEncryptionKey kek) {
+        try {
+            var unused = signing(kek);
+            return true;
+        } catch (CertificateException e) {
+            return false;
+        }
+    }
+
+    /**
+     * A newly issued certificate chain. It may be used only after the record change {@code remembered} has been
+     * committed.
+     */
+    public record Issue(List<X509Certificate> chain, SystemTxn.Change remembered) {
+        public Issue {
+            chain = List.copyOf(chain);
+        }
+    }
+
+    /**
+     * Issues a certificate for {@code key} from the signing CA. The chain holds the new certificate, then the CA's.
+     *
+     * @param keptBy the member whose directory stores the private key; revoking that member also revokes the
+     *     certificate
+     */
+    public Issue issue(
+            KeyEncryptionKey kek,
+            PublicKey key,
+            LeafIdentity identity,
+            long keptBy,
+            RenewalSettings settings,
+            Instant now)
+            throws CertificateException {
+        return issue(signing(kek), key, identity, keptBy, settings, now);
+    }
+
+    /** Returns the CA {@code pin} with its private key; empty if it is not recorded or none of {@code keks} decrypts its key. */
+    Optional<ClusterCa> open(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
+        CaRecord authority = records.get(recordName(pin))
+                .map(found -> PkiRecordJson.read(found, CaRecord.class))
+                .orElse(null);
+        for (KeyEncryptionKey kek : keks) {
+            if (authority != null && authority.isDecryptableBy(kek)) {
+                return Optional.of(authority.decrypt(kek));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static Issue issue(
+            ClusterCa authority,
+            PublicKey key,
+            LeafIdentity identity,
+            long keptBy,
+            RenewalSettings settings,
+            Instant now)
+            throws CertificateException {
+        X509Certificate certificate =
+                LeafCertificates.issue(authority, key, identity, settings.hosts(), settings.lifetime(), now);
+        return new Issue(
+                List.of(certificate, authority.certificate()),
+                IssuedCertificate.of(certificate, identity, authority.pin(), keptBy)
+                        .recordChange());
+    }
+
+    /** Returns the ID of the member whose directory stores the certificate's private key, or empty if unknown. */
+    public OptionalLong owningMember(X509Certificate certificate) {
+        String keptBy = records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
+                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class).keptBy())
+                .orElse(null);
+        return keptBy == null ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(keptBy, 16));
+    }
+
+    /** Returns the {@link #issued} certificates that have not expired and whose CA is still trusted. */
+    public List<IssuedCertificate> valid(Instant now) {
+        Set<String> believed = trusted().stream()
+                .map(authority -> SpkiPin.of(authority).toString())
+                .collect(Collectors.toSet());
+        return issued().stream()
+                .filter(issued -> !issued.isExpired(now) && believed.contains(issued.issuer()))
+                .toList();
+    }
+
+    /** Returns all issued certificates that are still recorded, ordered by serial number. */
+    public List<IssuedCertificate> issued() {
+        return records.list(IssuedCertificate.RECORDS).stream()
+                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class))
+                .toList();
+    }
+}

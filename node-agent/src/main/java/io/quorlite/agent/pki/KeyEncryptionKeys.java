@@ -1,0 +1,186 @@
+package io.quorlite.agent.pki;
+
+import io.quorlite.agent.pki.CaRecords.CaRecord;
+import io.quorlite.agent.pki.CaRecords.State;
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import io.quorlite.system.SystemTxn.Change;
+import io.quorlite.system.SystemTxn.Condition;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages one member's key-encryption keys, which decrypt the CAs' private keys. Each CA has its own, so a member that
+ * was removed before a CA was created cannot decrypt that CA's key. During a CA rotation the system records hold a
+ * {@link KeyShare} for each member, and each member stores the keys in its directory before it reports that it trusts
+ * the next CA. Thread-safe except for {@link #storeKeys}, which only the thread that manages the directory's certificates
+ * may call.
+ */
+public final class KeyEncryptionKeys {
+    private final PkiDirectory directory;
+    private final SystemRecords records;
+
+    public KeyEncryptionKeys(PkiDirectory directory, SystemRecords records) {
+        this.directory = directory;
+        this.records = records;
+    }
+
+    /**
+     * Returns the key-encryption key of the current signing CA.
+     *
+     * @throws CertificateException if this member does not have that key
+     */
+    public KeyEncryptionKey signing() throws IOException, CertificateException {
+        for (SystemRecord found : records.list(CaRecords.AUTHORITIES)) {
+            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
+            if (authority.state() == State.SIGNS) {
+                return find(authority)
+                        .orElseThrow(() -> new CertificateException(
+                                "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
+            }
+        }
+        throw new CertificateException("the cluster's CA has not been replicated to this node yet");
+    }
+
+    /**
+     * Stores the key-encryption keys of all recorded CAs in the directory, with the signing CA's key in {@code kek}. A
+     * key is deleted only once it is no longer needed, so a crash between steps loses no key.
+     *
+     * @return the pins of the CAs whose private keys this member can decrypt
+     */
+    Set<String> storeKeys() throws IOException {
+        Set<String> opened = new HashSet<>();
+        List<SystemRecord> all = records.list(CaRecords.AUTHORITIES);
+        KeyEncryptionKey signing = null;
+        for (SystemRecord each : all) {
+            CaRecord authority = PkiRecordJson.read(each, CaRecord.class);
+            Optional<KeyEncryptionKey> found = find(authority);
+            KeyEncryptionKey key = (found.isPresent() ? found : fromShare(authority)).orElse(null);
+            if (key == null) {
+                continue;
+            }
+            SpkiPin pin = SpkiPin.of(authority.parsed());
+            opened.add(pin.toString());
+            signing = authority.state() == State.SIGNS ? key : signing;
+            if (all.size() > 1) {
+                directory.store(pin, key);
+            }
+        }
+        if (signing != null) {
+            if (!directory.keyEncryptionKey().equals(Optional.of(signing))) {
+                directory.store(signing);
+            }
+            if (all.size() == 1) {
+                directory.deleteRotationKeys();
+            }
+        }
+        return opened;
+    }
+
+    private Optional<KeyEncryptionKey> find(CaRecord authority) throws IOException {
+        for (KeyEncryptionKey key : directory.keyEncryptionKeys()) {
+            if (authority.isDecryptableBy(key)) {
+                return Optional.of(key);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<KeyEncryptionKey> fromShare(CaRecord authority) throws IOException {
+        Credentials node = directory.credentials(CertificateRole.NODE).orElse(null);
+        if (node != null) {
+            for (KeyShare share : authority.sharesOrNone().values()) {
+                if (share.isFor(node.certificate().getPublicKey())) {
+                    return decrypt(share, node).filter(authority::isDecryptableBy);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<KeyEncryptionKey> decrypt(KeyShare share, Credentials node) {
+        try {
+            return Optional.of(share.decrypt(node.key()));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The key-encryption key for a new CA, with a key share for each member.
+     *
+     * @param shares null if some member's version does not support key shares; {@code key} is then the existing key
+     *     that all members have
+     */
+    record Next(KeyEncryptionKey key, @Nullable Map<String, KeyShare> shares) {}
+
+    Next next(Set<Long> members) throws IOException, CertificateException {
+        KeyEncryptionKey made = KeyEncryptionKey.generate();
+        Map<String, KeyShare> shares = shares(made, members, Map.of());
+        return shares.size() == members.size() ? new Next(made, shares) : new Next(signing(), null);
+    }
+
+    /**
+     * During a CA rotation, creates key shares for members that have joined or renewed their certificates since the
+     * shares were made. Blocks until the shares are committed.
+     */
+    void share(Set<Long> members) throws IOException {
+        List<SystemRecord> all = records.list(CaRecords.AUTHORITIES);
+        List<Condition> conditions = new ArrayList<>();
+        List<Change> changes = new ArrayList<>();
+        for (SystemRecord found : all) {
+            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
+            KeyEncryptionKey key = find(authority).orElse(null);
+            if (key == null || all.size() == 1) {
+                continue;
+            }
+            Map<String, KeyShare> shares = shares(key, members, authority.sharesOrNone());
+            if (!shares.equals(authority.sharesOrNone())) {
+                conditions.add(new Condition(found.name(), found.version()));
+                changes.add(new Change(found.name(), PkiRecordJson.write(authority.with(shares))));
+            }
+        }
+        if (!changes.isEmpty()) {
+            DatastoreWaits.get(
+                    records.commit(new SystemTxn(conditions, changes)),
+                    "distributing the CAs' key-encryption keys to the members");
+        }
+    }
+
+    /**
+     * Returns a key share for each of {@code members} that has published its public key. Reuses the shares in
+     * {@code known} that still match.
+     */
+    private Map<String, KeyShare> shares(KeyEncryptionKey key, Set<Long> members, Map<String, KeyShare> known) {
+        Map<String, KeyShare> shares = new HashMap<>();
+        for (long member : members) {
+            String told = NodeCertificate.find(records, member)
+                    .map(NodeCertificate::key)
+                    .orElse(null);
+            if (told != null) {
+                String name = LeafIdentity.hex(member);
+                try {
+                    PublicKey holder = KeyShare.publicKey(Base64.getDecoder().decode(told));
+                    KeyShare before = known.get(name);
+                    shares.put(name, before != null && before.isFor(holder) ? before : KeyShare.of(key, holder));
+                } catch (GeneralSecurityException e) {
+                    throw new IllegalArgumentException(
+                            "the public key that member " + name + " published is corrupt", e);
+                }
+            }
+        }
+        return shares;
+    }
+}

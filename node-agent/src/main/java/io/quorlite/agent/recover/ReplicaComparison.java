@@ -1,0 +1,48 @@
+package io.quorlite.agent.recover;
+
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import java.util.List;
+
+/** Checks whether a replica is the most up to date one, and so the right one to recover from. Pure. */
+public final class ReplicaComparison {
+    private ReplicaComparison() {}
+
+    /**
+     * Checks that no other known replica has a more up-to-date Raft log.
+     *
+     * @param own the replica that is to become the new cluster
+     * @param others the other replicas that could be inspected
+     * @throws AgentException if another replica's log is more up to date, or belongs to another cluster
+     */
+    public static void requireMostUpToDate(LogEnd own, List<LogEnd> others) {
+        for (LogEnd other : others) {
+            if (!other.clusterId().equals(own.clusterId())) {
+                throw new AgentException(
+                        ExitCode.CONFLICT,
+                        "OTHER_CLUSTER",
+                        other.name() + " belongs to cluster " + other.clusterId()
+                                + ", but this node belongs to cluster " + own.clusterId() + ".",
+                        "");
+            }
+            if (!own.isAtLeastAsUpToDateAs(other)) {
+                throw new AgentException(
+                        ExitCode.REFUSED_UNSAFE,
+                        "NOT_THE_LONGEST_LOG",
+                        "Refused: the Raft log of " + other.name() + " (term " + other.lastTerm() + ", index "
+                                + other.lastIndex() + ") is more up to date than that of " + own.name() + " (term "
+                                + own.lastTerm() + ", index " + own.lastIndex() + "). Recover on " + other.name()
+                                + " instead.",
+                        "");
+            }
+        }
+    }
+
+    /** Returns the names of the members whose logs were not inspected. Entries that only they have will be lost. */
+    public static List<String> uninspected(LogEnd own, List<LogEnd> others) {
+        return own.members().stream()
+                .filter(name -> !name.equals(own.name())
+                        && others.stream().noneMatch(other -> other.name().equals(name)))
+                .toList();
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorlite.agent.refusal;
+
+import io.quorlite.members.VersionSkewException;
+import io.quorlite.replication.CorruptLogException;
+import io.quorlite.replication.DiskFullException;
+import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.sqlite.CorruptDatabaseException;
+import io.quorlite.sqlite.InsufficientSpaceException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Converts exceptions to user-facing messages and exit codes. A message lists each cause once; stack traces are left to
+ * the log.
+ */
+public final class ErrorTranslator {
+    private ErrorTranslator() {}
+
+    /**
+     * Converts a failure to a {@link AgentException}. One that already is a {@code AgentException}, possibly wrapped by a future, is
+     * returned as is.
+     */
+    public static AgentException toAgentException(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return cause instanceof AgentException refusal ? refusal : new AgentException(exitCode(cause), describe(cause));
+    }
+
+    public static ExitCode exitCode(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AgentException refusal) {
+                return refusal.exitCode();
+            }
+            if (cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException) {
+                return ExitCode.CORRUPTION;
+            }
+            if (cause instanceof DiskFullException || cause instanceof InsufficientSpaceException) {
+                return ExitCode.NO_SPACE; // the service restarts, with its reserve file released
+            }
+            if (cause instanceof VersionSkewException) {
+                return ExitCode.VERSION_SKEW;
+            }
+            if (cause instanceof RemovedFromClusterException) {
+                return ExitCode.CONFLICT; // the service must not be restarted
+            }
+        }
+        return ExitCode.INTERNAL_ERROR;
+    }
+
+    public static String describe(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        String last = "";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = message(cause);
+            if (!last.contains(message)) {
+                text.append(text.isEmpty() ? "" : ": ").append(message);
+                last = message;
+            }
+        }
+        return text.toString();
+    }
+
+    private static String message(Throwable cause) {
+        String message = cause.getMessage();
+        if (message == null) {
+            return cause.getClass().getSimpleName();
+        }
+        // The messages of these exceptions contain only the path.
+        return cause instanceof AccessDeniedException
+                ? "permission denied: " + message
+                : cause instanceof NoSuchFileException
+                        ? "no such file or directory: " + message
+                        : cause instanceof FileAlreadyExistsException
+                                ? message + " already exists"
+                                : cause instanceof DirectoryNotEmptyException ? message + " is not empty" : message;
+    }
+
+    /** Strips {@code CompletionException} and {@code ExecutionException} wrappers from a failure. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return wrapped && cause != null ? unwrap(cause) : failure;
+    }
+}

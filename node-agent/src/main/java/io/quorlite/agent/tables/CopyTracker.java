@@ -1,0 +1,60 @@
+package io.quorlite.agent.tables;
+
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.tables.KeyTables.Progress;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Tracks a running copy of keys: reports progress, and aborts the copy if disk space runs low or it is cancelled. Only
+ * {@code cancel} may be called from another thread.
+ */
+final class CopyTracker {
+    /** The number of copied bytes between disk space checks. */
+    private static final long SPACE_CHECK_BYTES = 8 << 20;
+
+    private final ScratchSpace room;
+    private final Progress progress;
+    private final AtomicBoolean cancelled = new AtomicBoolean();
+    private long keys;
+    private long bytes;
+    private long bytesAtLastCheck;
+
+    CopyTracker(ScratchSpace room, Progress progress) {
+        this.room = room;
+        this.progress = progress;
+    }
+
+    void add(long size) throws IOException {
+        requireNotCancelled();
+        keys++;
+        bytes += size;
+        if (bytes - bytesAtLastCheck >= SPACE_CHECK_BYTES) {
+            bytesAtLastCheck = bytes;
+            room.require();
+            progress.copied(keys, bytes);
+        }
+    }
+
+    void requireNotCancelled() {
+        if (cancelled.get()) {
+            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted while copying the keys.");
+        }
+    }
+
+    void begin() {
+        keys = 0;
+        bytes = 0;
+        bytesAtLastCheck = 0;
+        cancelled.set(false); // an earlier cancel does not apply
+    }
+
+    void end() {
+        progress.done();
+    }
+
+    void cancel() {
+        cancelled.set(true);
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorlite.agent.tables;
+
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ErrorTranslator;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
+
+/**
+ * Aborts any SQL statement that would fill the disk, for example through user tables, imports or sorting. Not
+ * thread-safe.
+ */
+final class SpaceGuard extends ProgressHandler {
+    /** The number of SQLite VM instructions between callbacks. That is a few dozen rows, which may be large. */
+    private static final int STEPS = 1_000;
+
+    /** The minimum interval between disk checks, which cost more than {@link #STEPS} instructions. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final SpaceCheck room;
+    private long lastCheckNanos = System.nanoTime() - CHECK_NANOS;
+    private @Nullable AgentException refusal;
+
+    private SpaceGuard(SpaceCheck room) {
+        this.room = room;
+    }
+
+    interface SpaceCheck {
+        /**
+         * Checks the free disk space.
+         *
+         * @throws AgentException if too little is left
+         */
+        void require() throws IOException;
+    }
+
+    static SpaceGuard on(Connection connection, SpaceCheck room) throws SQLException {
+        SpaceGuard guard = new SpaceGuard(room);
+        setHandler(connection, STEPS, guard);
+        return guard;
+    }
+
+    @Override
+    protected int progress() {
+        long now = System.nanoTime();
+        if (now - lastCheckNanos < CHECK_NANOS) {
+            return 0;
+        }
+        lastCheckNanos = now;
+        try {
+            room.require();
+            return 0;
+        } catch (IOException | AgentException e) {
+            refusal = ErrorTranslator.toAgentException(e);
+            return 1;
+        }
+    }
+
+    /** Returns and clears the reason why a statement was aborted, or returns null if none was. */
+    @Nullable AgentException takeAbortReason() {
+        AgentException taken = refusal;
+        refusal = null;
+        return taken;
+    }
+}

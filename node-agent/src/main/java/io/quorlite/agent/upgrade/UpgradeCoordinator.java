@@ -1,0 +1,248 @@
+package io.quorlite.agent.upgrade;
+
+import io.quorlite.agent.admin.AdminClient;
+import io.quorlite.agent.admin.ClusterStatus;
+import io.quorlite.agent.admin.Endpoint;
+import io.quorlite.agent.admin.MemberStatus;
+import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.copy.ClientCredentials;
+import io.quorlite.agent.copy.EtcdConnection;
+import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.members.Release;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Coordinates this node's upgrade with the rest of the cluster, through the local node. Uses only calls that version
+ * 0.1 supports. Methods block.
+ */
+final class UpgradeCoordinator {
+    private static final Duration CALL = Duration.ofSeconds(15);
+    private static final int CONNECT_MILLIS = 1_500;
+    private static final long POLL_MILLIS = 1_000;
+
+    /**
+     * How long the leader waits for another node to start its upgrade before the leader stops deferring to the
+     * followers.
+     */
+    private static final long LEADER_DEFERRAL_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+    /** How long to wait for all members to be healthy again after this node has restarted. */
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final String ANOTHER = "another node";
+    private static final String CHANGED = " is being upgraded or rolled back";
+    private static final Optional<String> LEADS =
+            Optional.of("this node is the leader, so the followers upgrade first");
+
+    private final DataFolder folder;
+    private final AdminClient node;
+    private final UpgradeListener progress;
+
+    UpgradeCoordinator(DataFolder folder, UpgradeListener progress) {
+        this.folder = folder;
+        this.node = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+        this.progress = progress;
+    }
+
+    /** Returns the name of the node on this host. */
+    String self() {
+        return node.get("/v1/node", NodeStatus.class, CALL).name();
+    }
+
+    ClusterStatus status() {
+        return node.get("/v1/status", ClusterStatus.class, CALL);
+    }
+
+    /**
+     * Waits until all members are healthy and this node holds the cluster-wide upgrade lock, then transfers leadership
+     * if this node has it. The leader lets followers upgrade first.
+     *
+     * @param version the node's target version
+     * @param longest the maximum time to wait
+     * @param change the maximum duration of the upgrade, after which the lock expires
+     */
+    void acquireLock(String self, String version, Duration longest, Duration change) throws InterruptedException {
+        if (status().members().size() == 1) {
+            return;
+        }
+        long deadlineNanos = System.nanoTime() + longest.toNanos();
+        long quietNanos = System.nanoTime();
+        while (true) {
+            boolean patient = System.nanoTime() - quietNanos < LEADER_DEFERRAL_NANOS;
+            Optional<String> reason = tryAcquire(self, patient ? version : "", change);
+            if (reason.isEmpty()) {
+                break;
+            }
+            if (!reason.equals(LEADS)) {
+                quietNanos = System.nanoTime();
+            }
+            pause(self, reason.get(), longest, deadlineNanos);
+        }
+        transferLeadership(self);
+    }
+
+    /**
+     * Tries to acquire the upgrade lock. Returns empty on success, otherwise the reason to keep waiting, which may be a
+     * timed-out call.
+     */
+    private Optional<String> tryAcquire(String self, String version, Duration change) {
+        try {
+            ClusterStatus status = status();
+            try (UpgradeLock turn = lock(self, status)) {
+                Optional<String> reason = reasonToWait(turn, status, self, version);
+                if (reason.isPresent()) {
+                    return reason;
+                }
+                if (!turn.tryAcquire(change)) {
+                    return Optional.of(ANOTHER + CHANGED);
+                }
+                Optional<String> obstacle = Readiness.obstacle(
+                        status(), UpgradeCoordinator::acceptsConnections); // check again while holding the lock
+                if (obstacle.isPresent()) {
+                    turn.release();
+                }
+                return obstacle;
+            }
+        } catch (AgentException refusal) {
+            return Optional.of(transientReason(refusal));
+        }
+    }
+
+    /** Returns a wait reason for a transient error (timeout or no leader), and rethrows any other error. */
+    private static String transientReason(AgentException refusal) {
+        if (refusal.exitCode() != ExitCode.TIMEOUT && refusal.exitCode() != ExitCode.NO_LEADER) {
+            throw refusal;
+        }
+        return "the node timed out or has no leader";
+    }
+
+    private static Optional<String> reasonToWait(UpgradeLock turn, ClusterStatus status, String self, String version) {
+        OptionalInt other = turn.otherHolder();
+        if (other.isPresent()) {
+            List<String> names = inOrder(status);
+            return Optional.of((other.getAsInt() < names.size() ? names.get(other.getAsInt()) : ANOTHER) + CHANGED);
+        }
+        Optional<String> obstacle = Readiness.obstacle(status, UpgradeCoordinator::acceptsConnections);
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        return self.equals(status.leader()) && Readiness.hasOlder(status, self, version) ? LEADS : Optional.empty();
+    }
+
+    private void pause(String self, String reason, Duration longest, long deadlineNanos) throws InterruptedException {
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            var unused = tryRelease(self, true); // this node may have just acquired the lock
+            throw new AgentException(
+                    ExitCode.DEGRADED,
+                    "NOT_ITS_TURN",
+                    "Timed out after " + longest.toSeconds() + " s waiting to restart this node (" + reason
+                            + "). Nothing was changed.",
+                    "For details: node-agent status");
+        }
+        progress.inProgress("waiting: " + reason);
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+
+    /**
+     * Releases the upgrade lock once all members are healthy again, or after 60 seconds. If the release fails, the
+     * lock's lease still expires.
+     */
+    void releaseLock(String self) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + SETTLE_NANOS;
+        while (true) {
+            boolean last = System.nanoTime() - deadlineNanos >= 0;
+            Optional<String> reason = tryRelease(self, last);
+            if (reason.isEmpty() || last) {
+                return;
+            }
+            progress.inProgress("waiting: " + reason.get());
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    /**
+     * Tries to release the upgrade lock. Returns empty on success, otherwise the reason to keep waiting.
+     *
+     * @param anyway whether to release it even if a member is unhealthy, which may be unrelated to this node
+     */
+    private Optional<String> tryRelease(String self, boolean anyway) {
+        try {
+            ClusterStatus status = status();
+            if (status.members().size() == 1) {
+                return Optional.empty();
+            }
+            Optional<String> reason = Readiness.obstacle(status, UpgradeCoordinator::acceptsConnections);
+            if (reason.isPresent() && !anyway) {
+                return reason;
+            }
+            try (UpgradeLock turn = lock(self, status)) {
+                turn.releaseIfHeld();
+            }
+            return Optional.empty();
+        } catch (AgentException refusal) {
+            return Optional.of(transientReason(refusal));
+        }
+    }
+
+    private UpgradeLock lock(String self, ClusterStatus status) {
+        NodeStatus local = node.get("/v1/node", NodeStatus.class, CALL);
+        String address = Files.exists(folder.etcdSocket())
+                ? "unix://" + folder.etcdSocket()
+                : local.addresses().client().get(0);
+        int place = Math.max(0, inOrder(status).indexOf(self));
+        return new UpgradeLock(EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), place);
+    }
+
+    /** Returns the member names sorted by member ID, an order that is the same on all hosts. */
+    private static List<String> inOrder(ClusterStatus status) {
+        return status.members().stream()
+                .sorted(Comparator.comparing(MemberStatus::id))
+                .map(MemberStatus::name)
+                .toList();
+    }
+
+    /**
+     * Transfers leadership away from this node, preferring an upgraded member so that no second transfer is needed. If
+     * this fails, the node transfers leadership itself when it stops.
+     */
+    private void transferLeadership(String self) {
+        try {
+            ClusterStatus status = status();
+            Optional<String> successor = status.members().stream()
+                    .filter(member -> member.isVoter() && member.isHealthy() && !member.leader())
+                    .max(Comparator.comparing(
+                            member -> Readiness.release(member.version()).orElse(Release.FIRST)))
+                    .map(MemberStatus::name);
+            if (self.equals(status.leader()) && successor.isPresent()) {
+                var unused = node.call("POST", "/v1/leader", Map.of("to", successor.get()), CALL);
+                progress.done("leadership", "transferred to " + successor.get());
+            }
+        } catch (AgentException refusal) {
+            progress.inProgress(
+                    "leadership transfer failed and will be retried when the node stops: " + refusal.getMessage());
+        }
+    }
+
+    static boolean acceptsConnections(String peerAddress) {
+        PeerAddress address = PeerAddress.parse(peerAddress);
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorlite.agent.upgrade;
+
+import io.quorlite.agent.admin.ClusterStatus;
+import io.quorlite.agent.admin.MemberStatus;
+import io.quorlite.members.Release;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a cluster's upgrade and the operator's next step. Pure.
+ *
+ * @param text the user-facing message, which is printed before {@code next}
+ * @param next the subcommand to run next; empty if there is nothing to do
+ */
+public record UpgradeStatus(State state, String text, String next) {
+    /** The machine-readable upgrade state. */
+    public enum State {
+        /** All nodes run the cluster version. */
+        DONE,
+        /** Some nodes run an older version than this binary or than other nodes. */
+        UNDER_WAY,
+        /** All nodes are upgraded, but the upgrade is not finalized and can still be rolled back. */
+        TO_FINALIZE
+    }
+
+    /**
+     * Derives the upgrade status from the cluster's status.
+     *
+     * @param program the version of the binary that runs the command
+     */
+    public static UpgradeStatus of(ClusterStatus status, String program) {
+        Release cluster = Readiness.version(status);
+        Release newest = status.members().stream()
+                .map(member -> Readiness.release(member.version()))
+                .flatMap(Optional::stream)
+                .max(Release::compareTo)
+                .orElse(cluster);
+        Release goal =
+                Release.of(program).filter(own -> own.compareTo(newest) > 0).orElse(newest);
+        List<String> behind = status.members().stream()
+                .filter(member -> isBehind(member.version(), goal))
+                .map(MemberStatus::name)
+                .toList();
+        if (!behind.isEmpty()) {
+            String names = behind.stream().collect(Collectors.joining(", "));
+            boolean untouched = behind.size() == status.members().size();
+            return new UpgradeStatus(
+                    State.UNDER_WAY,
+                    untouched
+                            ? "All nodes run an older version than this binary (" + program
+                                    + "). To check whether they can be upgraded:"
+                            : "Still to be upgraded: " + names + ". Run with the newer binary:",
+                    untouched ? "upgrade check" : "upgrade run");
+        }
+        if (goal.compareTo(cluster) > 0) {
+            return new UpgradeStatus(
+                    State.TO_FINALIZE,
+                    "All nodes run version " + goal + ", but the cluster version is still " + cluster
+                            + ". To enable the new features, which rules out a rollback:",
+                    "upgrade finalize");
+        }
+        return new UpgradeStatus(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");
+    }
+
+    /**
+     * Returns whether {@code version} is older than {@code goal}. Null counts as the first release, which may not
+     * report its version. An unreleased build is never older.
+     */
+    private static boolean isBehind(@Nullable String version, Release goal) {
+        return version == null
+                ? Release.FIRST.compareTo(goal) < 0
+                : Readiness.release(version)
+                        .filter(release -> release.compareTo(goal) < 0)
+                        .isPresent();
+    }
+}
