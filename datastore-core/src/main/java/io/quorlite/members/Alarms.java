@@ -50,6 +50,11 @@ public final class Alarms implements MemberBelongings {
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
+    /** Creates the alarms of a member that never reports its heap. */
+    public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found) {
+        this(replication, records, found, () -> 0);
+    }
+
     /**
      * @param detected supplies the alarms that this member currently detects about itself
      * @param tightHeapBytes supplies this member's heap size while its key index is near the limit, and 0 otherwise

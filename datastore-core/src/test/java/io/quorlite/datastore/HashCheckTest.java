@@ -42,7 +42,7 @@ class HashCheckTest {
             long self = id;
             MemoryReplication replication = group.member(id, Runnable::run);
             HashTrail trail = new HashTrail();
-            Alarms own = new Alarms(replication, records, Set::of, () -> 0);
+            Alarms own = new Alarms(replication, records, Set::of);
             HashCheck check = new HashCheck(
                     replication, new ClusterVersion(records, Release.THIS), own, trail, () -> outvoted.add(self));
             replication.start(new IdleReplica() {

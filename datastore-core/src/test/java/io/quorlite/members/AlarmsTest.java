@@ -21,8 +21,8 @@ class AlarmsTest {
             .toList());
     private final MapRecords records = new MapRecords();
     private Set<Type> found = Set.of();
-    private final Alarms one = new Alarms(member(1), records, () -> found, () -> 0);
-    private final Alarms two = new Alarms(member(2), records, Set::of, () -> 0);
+    private final Alarms one = new Alarms(member(1), records, () -> found);
+    private final Alarms two = new Alarms(member(2), records, Set::of);
 
     private MemoryReplication member(long id) {
         MemoryReplication member = group.member(id, Runnable::run);
