@@ -138,8 +138,8 @@ final class UpgradeCommand extends AgentCommand {
             ProgressLines lines = new ProgressLines(this);
             UpgradeListener progress = new UpgradeListener() {
                 @Override
-                public void done(String label, String text) {
-                    lines.done(label, text);
+                public void done(String phase, String label, String text) {
+                    lines.done(phase, label, text);
                 }
 
                 @Override

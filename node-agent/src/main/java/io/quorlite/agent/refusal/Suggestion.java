@@ -8,6 +8,9 @@ package io.quorlite.agent.refusal;
 public final class Suggestion {
     private static final String MARK_END = "] ";
 
+    /** The words before such a command in the warnings that a node of release 0.2 returns. */
+    private static final String MARK_OF_0_2 = "on each node: ";
+
     private Suggestion() {}
 
     /**
@@ -22,6 +25,7 @@ public final class Suggestion {
 
     /** Returns whether the command that starts at {@code index} of {@code text} is marked for another host. */
     public static boolean isForAnotherHost(String text, int index) {
-        return text.startsWith(MARK_END, index - MARK_END.length());
+        return text.startsWith(MARK_END, index - MARK_END.length())
+                || text.regionMatches(true, index - MARK_OF_0_2.length(), MARK_OF_0_2, 0, MARK_OF_0_2.length());
     }
 }

@@ -138,7 +138,7 @@ public final class NodeUpgrade {
     }
 
     private void finish(UpgradeState change) throws IOException, InterruptedException {
-        progress.done("resuming", "the interrupted upgrade or rollback");
+        progress.done("goes on", "resuming", "the interrupted upgrade or rollback");
         resume(change);
     }
 

@@ -97,7 +97,7 @@ final class VersionSwitch {
                 startOnCopy(change, refusal);
             }
         }
-        progress.done("reverted", "version " + change.from().version() + " " + served);
+        progress.done("as before", "reverted", "version " + change.from().version() + " " + served);
         host.deleteDatabaseCopy();
         persist(change.at(Step.TAKEN_BACK));
         Failure reason = Objects.requireNonNull(change.failure());

@@ -31,6 +31,13 @@ class SuggestedCommandsTest {
                 .isEqualTo("There is no leader; see: node-agent status --data-dir /d");
     }
 
+    @Test
+    void leavesCommandForEachNodeFromRelease02Unchanged() {
+        String text = "On each node: node-agent config set storage.sqlQuotaBytes=SIZE";
+
+        assertThat(named(text)).isEqualTo(text);
+    }
+
     private static String named(String text) {
         GlobalOptions options = new GlobalOptions();
         options.dataDirectory = Path.of("/d");

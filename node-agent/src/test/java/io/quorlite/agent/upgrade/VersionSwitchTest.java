@@ -25,7 +25,7 @@ class VersionSwitchTest {
     private static final NodeBinary NEW = program("0.2.0");
     private static final UpgradeListener SILENT = new UpgradeListener() {
         @Override
-        public void done(String label, String text) {}
+        public void done(String phase, String label, String text) {}
 
         @Override
         public void inProgress(String text) {}
