@@ -11,6 +11,7 @@ import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.refusal.Suggestion;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,8 @@ final class BackupScheduleCommand extends AgentCommand {
             line("failed", status.failure());
             line(
                     "",
-                    "to use another directory, run on the node that failed: node-agent config set backup.directory=DIR");
+                    "to use another directory: "
+                            + Suggestion.on("the node that failed", "config set backup.directory=DIR"));
         }
         if (schedule.on() && !schedule.hereOn()) {
             line("here", "this node creates no scheduled backups: its backup.schedule is off");

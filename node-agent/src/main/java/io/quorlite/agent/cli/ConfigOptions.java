@@ -23,6 +23,7 @@ final class ConfigOptions {
 
     @Option(
             names = "--name",
+            paramLabel = "NAME",
             description = "This node's name, fixed by init or join (default: the host name; 'default' for run).")
     @Nullable String name;
 
@@ -78,7 +79,7 @@ final class ConfigOptions {
 
     @Option(
             names = "--election-timeout",
-            paramLabel = "MILLIS",
+            paramLabel = "TIME",
             description = "The Raft election timeout; an unresponsive leader is replaced after four to eight times"
                     + " this value (default: 500ms).")
     @Nullable String electionTimeout;
@@ -135,7 +136,7 @@ final class ConfigOptions {
 
     @Option(
             names = "--auto-compaction-retention",
-            paramLabel = "N",
+            paramLabel = "TIME|N",
             description = "The history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables"
                     + " it, which suits Kubernetes because its API server compacts (default: 0).")
     @Nullable String compactionRetention;

@@ -59,7 +59,7 @@ final class DatabaseCommands {
 
     @Command(name = "drop", description = "Deletes an SQL database and all its data, on all nodes.")
     static final class Drop extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "DATABASE")
+        @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String name = "";
 
         @Override
@@ -164,7 +164,7 @@ final class DatabaseCommands {
     static final class Export extends AgentCommand {
         private static final int BUFFER_BYTES = 64 << 10;
 
-        @Parameters(index = "0", paramLabel = "DATABASE")
+        @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String name = "";
 
         @Parameters(

@@ -53,7 +53,7 @@ final class KvCommand extends GroupCommand {
             description = "Prints a key's value. A file or pipe receives the raw bytes; a terminal shows the value"
                     + " only if it is text.")
     static final class Get extends AgentCommand {
-        @Parameters(index = "0", paramLabel = "KEY")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key to read.")
         String key = "";
 
         @Option(

@@ -83,7 +83,7 @@ final class RestoreCommand extends AgentCommand {
     @Option(
             names = "--force",
             description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running."
-                    + " None of them allows a restore that would stop a node.")
+                    + " A restore that would make a node crash is always refused.")
     boolean force;
 
     @Option(

@@ -33,6 +33,7 @@ final class RunCommand extends AgentCommand {
 
     @Option(
             names = "--initial-cluster-token",
+            paramLabel = "TOKEN",
             defaultValue = NodeRun.INITIAL_CLUSTER_TOKEN,
             description =
                     "Distinguishes clusters that have the same member names and addresses (default: ${DEFAULT-VALUE}).")

@@ -140,7 +140,7 @@ final class TrainingRun {
     private void run(Host host) {
         NodeRun line = RunLineParser.read(Map.of(), host.line("run"));
         if (line == null) {
-            throw new IllegalStateException("PlainRun cannot parse the command line of the warm-up node");
+            throw new IllegalStateException("RunLineParser cannot parse the command line of the warm-up node");
         }
         try {
             line.execute(new PrintWriter(Writer.nullWriter()), null);
