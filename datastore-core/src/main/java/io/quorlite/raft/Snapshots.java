@@ -9,6 +9,7 @@ import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.error.RaftError;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,7 +44,9 @@ final class Snapshots {
     private volatile boolean held; // written by the apply thread
     private long newestRecord; // as last seen by the apply thread, which owns this field and the next
     private long bytesSince;
+    /** Set while a record or a compaction is in progress. Two records in quick succession would drop the log tail. */
     private final AtomicBoolean saving = new AtomicBoolean();
+
     private volatile long lastTryNanos = System.nanoTime() - RETRY_NANOS;
 
     Snapshots(
@@ -88,8 +91,18 @@ final class Snapshots {
             held = retention.shouldRetain(newestRecord, entriesSince, bytesSince, !longEnough);
             if (!held && saving.compareAndSet(false, true)) {
                 lastTryNanos = System.nanoTime();
-                worker.execute(() -> node.snapshot(status -> saving.set(false)));
+                long record = newestRecord;
+                worker.execute(() -> saveAfter(record));
             }
+        }
+    }
+
+    /** Requests a record, unless another one has followed {@code record} since the apply thread found it due. */
+    private void saveAfter(long record) {
+        if (store.lastIndex() == record) {
+            node.snapshot(status -> saving.set(false));
+        } else {
+            saving.set(false);
         }
     }
 
@@ -135,14 +148,25 @@ final class Snapshots {
     /** Compacts the log now; see {@link io.quorlite.replication.Replication#compactLog}. */
     CompletableFuture<Void> compact() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        worker.execute(() -> {
-            try {
-                compact(done);
-            } catch (IllegalStateException e) {
-                done.completeExceptionally(new ReplicationException(Kind.STOPPED, "stopping"));
-            }
-        });
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_MILLIS_MAX);
+        worker.execute(() -> compactWhenIdle(endNanos, done));
         return done;
+    }
+
+    private void compactWhenIdle(long endNanos, CompletableFuture<Void> done) {
+        try {
+            if (saving.compareAndSet(false, true)) {
+                var unused = done.whenComplete((result, failure) -> saving.set(false));
+                compact(done);
+            } else if (System.nanoTime() - endNanos < 0) {
+                var unused = worker.schedule(() -> compactWhenIdle(endNanos, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                done.completeExceptionally(
+                        failure(new Status(RaftError.EBUSY, "another snapshot is still in progress")));
+            }
+        } catch (IllegalStateException | RejectedExecutionException e) {
+            done.completeExceptionally(new ReplicationException(Kind.STOPPED, "stopping"));
+        }
     }
 
     private void compact(CompletableFuture<Void> done) {

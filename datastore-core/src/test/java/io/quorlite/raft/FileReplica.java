@@ -53,6 +53,11 @@ final class FileReplica implements Replica, AutoCloseable {
     final List<String> events = new CopyOnWriteArrayList<>();
     volatile @Nullable Throwable fatal;
     volatile int installs;
+    /** The index of the snapshot record that was started last; 0 before the first. */
+    volatile long recordIndex;
+    /** Snapshot records wait for this future. */
+    volatile CompletableFuture<Boolean> recordGate = CompletableFuture.completedFuture(true);
+
     volatile long appliedNanos; // when the newest entry was applied
     volatile List<Member> members = List.of();
     volatile @Nullable String failOn;
@@ -216,6 +221,12 @@ final class FileReplica implements Replica, AutoCloseable {
     @Override
     public void membersChanged(List<Member> changed) {
         members = changed;
+    }
+
+    @Override
+    public void awaitDone(long index) {
+        recordIndex = index;
+        recordGate.completeOnTimeout(false, 60, TimeUnit.SECONDS).join();
     }
 
     @Override

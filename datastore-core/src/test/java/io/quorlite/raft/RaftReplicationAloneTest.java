@@ -200,6 +200,29 @@ class RaftReplicationAloneTest {
     }
 
     @Test
+    void compactionDuringAutomaticRecordKeepsLogTail() throws Exception {
+        RaftConfig config = config().logTailEntries(20).snapshotEntries(20).build();
+        try (FileReplica replica = replica();
+                RaftReplication raft = started(replica, config)) {
+            replica.recordGate = new CompletableFuture<>();
+            for (int i = 0; i < 20; i++) {
+                replica.propose(raft, "entry " + i).get(60, TimeUnit.SECONDS);
+            }
+            Polling.until("the automatic record", () -> replica.recordIndex > 0);
+            long automatic = replica.recordIndex;
+            replica.propose(raft, "after the record").get(60, TimeUnit.SECONDS);
+
+            CompletableFuture<Void> compacted = raft.compactLog();
+            replica.recordGate.complete(true);
+            compacted.get(60, TimeUnit.SECONDS);
+
+            assertThat(replica.recordIndex)
+                    .as("a second record would drop the tail")
+                    .isEqualTo(automatic);
+        }
+    }
+
+    @Test
     void writesSnapshotRecordAutomaticallyAfterEnoughEntries() throws Exception {
         RaftConfig config = config().logTailEntries(5).snapshotEntries(10).build();
         try (FileReplica replica = replica();
