@@ -40,7 +40,8 @@ class RevocationQuorumTest {
             assertThat(n1.exits(AgentNode.REFUSED, "certs", "revoke", "n3", "--yes")
                             .err())
                     .contains(
-                            "Refused: blocking n3 would leave 1 of the 2 healthy voters needed for a quorum. Bring n2 back");
+                            "Refused: revoking the certificates of n3 would leave 1 of the 2 healthy voters",
+                            "Bring n2 back");
             n1.exits(DEGRADED, "status"); // and not NO_LEADER
             assertThat(n3.status().get("leader").isJsonNull()).isFalse();
 
