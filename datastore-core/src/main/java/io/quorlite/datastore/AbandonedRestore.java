@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the leader discard a partly uploaded backup after the upload has made no progress for ten minutes. Used only by
- * the timer thread.
+ * Cleans up after an online restore whose client has gone away: if the upload of the backup to the members makes no
+ * progress for ten minutes, the leader proposes to discard the uploaded part. Used only by the timer thread.
  */
 final class AbandonedRestore {
     static final Duration IDLE_MAX = Duration.ofMinutes(10);
@@ -24,8 +24,11 @@ final class AbandonedRestore {
     private long sinceNanos;
 
     /**
-     * @param drop proposes that all members discard the staged data of the restore with the given id; called again
-     *     later if the proposal is lost
+     * Creates the cleanup for abandoned online restores.
+     *
+     * @param staging supplies the state of the backup upload in progress, or null if there is none
+     * @param drop proposes that all members discard the partly uploaded backup of the restore with the given id; called
+     *     again later if the proposal is lost
      */
     AbandonedRestore(
             Supplier<@Nullable Staging> staging, BooleanSupplier isLeader, LongConsumer drop, LongSupplier nanoClock) {
@@ -35,7 +38,10 @@ final class AbandonedRestore {
         this.nanoClock = nanoClock;
     }
 
-    /** Checks the upload for progress. Call it periodically. */
+    /**
+     * Checks whether the backup upload of an online restore has progressed. On the leader, proposes to discard an
+     * upload that has been idle for {@link #IDLE_MAX}. Call it periodically.
+     */
     void tick() {
         Staging now = staging.get();
         long nanos = nanoClock.getAsLong();

@@ -60,7 +60,10 @@ public final class Accounts {
                         + " 'node-agent upgrade finalize' on one of them (this cannot be undone)");
     }
 
-    /** Tries the change once. Completes with false if it conflicted with another member's change. */
+    /**
+     * Tries once to commit a change to users or roles. Completes with false if a concurrent change through another
+     * member conflicted with it, so that the caller must retry.
+     */
     private CompletableFuture<Boolean> attempt(AuthChange change) {
         return records.sync().thenCompose(synced -> {
             AuthState now = auth.get();

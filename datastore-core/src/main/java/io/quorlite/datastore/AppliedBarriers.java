@@ -26,14 +26,20 @@ final class AppliedBarriers {
         return attempts.call(this::passOnce);
     }
 
-    /** Works like {@link #pass}, and completes with the read index, which this member has applied by then. */
+    /**
+     * Waits until this member has applied every write acknowledged before the call, and completes with the Raft read
+     * index that it waited for. Retries while there is no leader.
+     */
     CompletableFuture<Long> passIndex() {
         return attempts.call(() -> replication
                 .readBarrier()
                 .thenCompose(index -> applied.reached(index).thenApply(reached -> index)));
     }
 
-    /** Makes a single attempt at {@link #pass}, with no retry if there is no leader and no deadline. */
+    /**
+     * Obtains a Raft read index and completes when this member has applied it. Unlike {@link #pass}, it has no timeout
+     * and does not retry if there is no leader.
+     */
     CompletableFuture<Void> passOnce() {
         return replication.readBarrier().thenCompose(applied::reached);
     }

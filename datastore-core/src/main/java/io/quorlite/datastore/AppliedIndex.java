@@ -29,7 +29,10 @@ final class AppliedIndex {
         return applied.index;
     }
 
-    /** Returns the term of the entry at {@link #get}, even while a newer snapshot is waiting to be installed. */
+    /**
+     * Returns the Raft term of the last applied entry. A newer snapshot that is still waiting to be installed does not
+     * affect the result.
+     */
     long term() {
         return applied.term;
     }
@@ -57,7 +60,7 @@ final class AppliedIndex {
         List<Waiter> due = new ArrayList<>();
         synchronized (waiters) {
             if (paused != null) {
-                return; // entries applied now are discarded with the database
+                return; // while paused, the database is about to be replaced, so entries applied to it do not count
             }
             if (index > applied.index) {
                 applied = new Entry(index, term);
@@ -69,7 +72,10 @@ final class AppliedIndex {
         due.forEach(waiter -> waiter.reached.complete(null));
     }
 
-    /** Stops the index from advancing until {@link #resume}, and fails current and future waiters. */
+    /**
+     * Freezes the applied index until {@link #resume}, while the database is being replaced. Until then, every wait for
+     * a later index fails with {@code reason}.
+     */
     void pause(DatastoreException reason) {
         List<Waiter> failed;
         synchronized (waiters) {
@@ -79,7 +85,10 @@ final class AppliedIndex {
         failed.forEach(waiter -> waiter.reached.completeExceptionally(reason));
     }
 
-    /** Sets the index and term to those of a database that replaced the old one. Call it only while paused. */
+    /**
+     * Sets the applied index and term after the database was replaced, for example by a snapshot. Call it only between
+     * {@link #pause} and {@link #resume}.
+     */
     void replaced(long index, long term) {
         synchronized (waiters) {
             applied = new Entry(index, term);
@@ -98,7 +107,10 @@ final class AppliedIndex {
         return all;
     }
 
-    /** Fails all current and future waiters permanently, because no more entries will be applied. */
+    /**
+     * Permanently fails all current and future waits for an unapplied index with {@code reason}, because this member
+     * will apply no more entries.
+     */
     void stop(DatastoreException reason) {
         List<Waiter> failed;
         synchronized (waiters) {

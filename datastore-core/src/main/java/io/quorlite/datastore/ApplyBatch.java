@@ -24,7 +24,10 @@ import java.util.function.Predicate;
  * restores a backup, or creates or drops an SQL database, also ends the batch. Used once, by the apply thread.
  */
 final class ApplyBatch implements StoreState.Batch {
-    /** The limit on the bytes of events and results buffered until the batch commits. The last entry may exceed it. */
+    /**
+     * The limit on the total size of the watch events and command results that a batch buffers until it commits. The
+     * batch ends with the entry that reaches the limit.
+     */
     static final long PRODUCED_BYTES_MAX = 8L << 20;
 
     private final Iterator<CommittedEntry> entries;
@@ -43,10 +46,12 @@ final class ApplyBatch implements StoreState.Batch {
     private boolean changesDatabases;
 
     /**
-     * @param entries the entries to apply; at least one is consumed
-     * @param awaited tests whether a caller on this member may be waiting for a result; other results are discarded
-     *     immediately
-     * @param trail receives the state hashes after each entry
+     * Creates a batch that takes its entries from {@code entries}.
+     *
+     * @param entries the committed entries to apply; at least one is consumed
+     * @param awaited tests whether a caller on this member may be waiting for a request's result; other results are
+     *     discarded immediately
+     * @param trail records the hashes of the member's data after each entry, for divergence detection
      * @param resultBytesMax the heap limit for the results of one entry
      */
     ApplyBatch(
@@ -64,10 +69,16 @@ final class ApplyBatch implements StoreState.Batch {
         this.resultBytesMax = resultBytesMax;
     }
 
-    /** One entry's term, its proposals for which a local caller is waiting, and their outcomes. */
+    /**
+     * The results of one applied log entry: its term, those of its proposals for which a caller on this member is
+     * waiting, and their outcomes in the same order.
+     */
     record EntryResults(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 
-    /** A commit group of an SQL database, with its approximate size in bytes and its log position. */
+    /**
+     * A commit group (SQL transactions that share one log entry), with its approximate size in bytes and the index and
+     * term of that entry.
+     */
     record OrderedCommitGroup(CommitGroup round, long bytes, long index, long term) {}
 
     @Override
@@ -138,27 +149,39 @@ final class ApplyBatch implements StoreState.Batch {
         return lastTerm;
     }
 
-    /** Returns one element per applied entry, in log order, including entries with no awaited proposal. */
+    /**
+     * Returns the results of each applied log entry, in log order. An entry is included even if no caller on this
+     * member is waiting for it.
+     */
     List<EntryResults> entryResults() {
         return entryResults;
     }
 
-    /** Returns the outcomes other than key writes, which components besides the database and watches may need. */
+    /**
+     * Returns the outcomes of the batch's commands that are not key-value writes, such as lease grants and compactions,
+     * so that other components can react to them.
+     */
     List<Outcome> nonWriteOutcomes() {
         return nonWriteOutcomes;
     }
 
-    /** Returns whether the last entry requires the data to be replaced by a backup. */
+    /**
+     * Returns whether the batch's last log entry is the final step of an online restore, so that the database must now
+     * be replaced by the uploaded backup.
+     */
     boolean restoresBackup() {
         return loading;
     }
 
-    /** Returns the commit groups of SQL databases in this batch, in log order. */
+    /** Returns the batch's commit groups (SQL transactions that share one log entry), in log order. */
     List<OrderedCommitGroup> commitGroups() {
         return commitGroups;
     }
 
-    /** Returns whether the last entry created or dropped SQL databases. That change follows all of {@link #commitGroups}. */
+    /**
+     * Returns whether the batch's last log entry created or dropped an SQL database. In log order, that entry comes
+     * after all of {@link #commitGroups}.
+     */
     boolean changesDatabases() {
         return changesDatabases;
     }

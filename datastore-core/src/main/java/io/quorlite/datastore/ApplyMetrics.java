@@ -48,6 +48,8 @@ final class ApplyMetrics {
     }
 
     /**
+     * Counts a leader change if the new leader is known and differs from the one last reported.
+     *
      * @param newLeaderId the new leader's member id, or 0 if there is no leader
      */
     void leaderChanged(long newLeaderId) {

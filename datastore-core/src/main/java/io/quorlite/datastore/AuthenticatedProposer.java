@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Proposes clients' commands, wrapped with the caller's identity if authorization needs it. Until then the log contains
- * no identities, because they would stop version 0.1 members. Thread-safe; does not block.
+ * Proposes clients' commands to the Raft log. A command is wrapped with the caller's identity if authentication is
+ * enabled, or if the caller is a named user and the cluster version is at least 0.2. Other commands stay unwrapped,
+ * because a member of release 0.1 stops when it reads a wrapped one. Thread-safe; does not block.
  */
 final class AuthenticatedProposer {
     private final Proposer proposer;
@@ -41,8 +42,8 @@ final class AuthenticatedProposer {
         return caller instanceof Caller.Nobody
                 ? proposed
                 : proposed.thenCompose(outcome -> outcome instanceof Outcome.Denied
-                        // Authentication was enabled before this member knew. The command had no effect, so retry it
-                        // with the caller.
+                        // Authentication was enabled by a log entry that this member had not applied yet. The denied
+                        // command had no effect, so retry it with the caller's identity.
                         ? proposer.proposeForClient(new Command.Authenticated(caller, command))
                         : CompletableFuture.completedFuture(outcome));
     }

@@ -96,7 +96,10 @@ final class BackupCalls {
         });
     }
 
-    /** A backup format: writes a snapshot to the given temporary path and converts it to the backup file. */
+    /**
+     * Writes a backup in one file format: copies the member's data to the temporary path {@code copy}, then converts
+     * that copy into the backup file.
+     */
     @FunctionalInterface
     private interface Format<T> {
         T write(Path copy) throws IOException;
@@ -161,7 +164,12 @@ final class BackupCalls {
         return Throttle.whileWriting(() -> state.position().appliedIndex());
     }
 
-    /** Returns the metadata for a backup of this member's data at {@code position}. */
+    /**
+     * Returns the metadata for a backup of this member.
+     *
+     * @param position the cluster id, revision and compact revision of the copied data
+     * @param hash the hash of the copied data
+     */
     Backup describe(StorePosition position, int hash) {
         MemberIdentity identity = directory.identity();
         String version = BackupCalls.class.getPackage().getImplementationVersion();

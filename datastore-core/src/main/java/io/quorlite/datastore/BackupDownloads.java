@@ -24,7 +24,8 @@ final class BackupDownloads {
     private static final int AT_ONCE_MAX = 2;
 
     /**
-     * The minimum download rate, on top of {@link #GRACE_SECONDS}. A slower client could hold the disk space for days.
+     * The minimum download rate. A download is aborted after {@link #GRACE_SECONDS} plus the time that its file takes
+     * at this rate, because a slower client could hold the disk space for days.
      */
     static final long BYTES_PER_SECOND_MIN = 256 << 10;
 
@@ -34,7 +35,8 @@ final class BackupDownloads {
 
     private final Path staging;
     private final LongSupplier nanoClock;
-    private final List<Download> sent = new ArrayList<>(); // guarded by this; senders close the channels
+    // guarded by this; the code that streams a file to its client closes the channel
+    private final List<Download> sent = new ArrayList<>();
     private int making; // guarded by this
 
     private record Download(FileChannel file, long endNanos) {}

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 /**
  * The components for creating and restoring backups.
  *
- * @param formerData turns the data that a restore replaced into a backup
- * @param abandoned cleans up restores whose upload has stalled
+ * @param formerData saves the data that an online restore replaced as a backup file
+ * @param abandoned cleans up online restores whose backup upload has stalled
  */
 record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls restores, AbandonedRestore abandoned) {
     static BackupParts of(

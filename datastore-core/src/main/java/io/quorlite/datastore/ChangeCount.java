@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Computes an upper bound on the number of key changes that a transaction makes. One main revision holds a limited
- * number of changes; the excess would spill into the next revision, so readers could see a partial transaction. Pure.
+ * Computes an upper bound on the number of key changes that a key-value transaction makes. One revision can number only
+ * a limited count of changes (its sub-revisions); the excess would spill into the next revision, so readers could see a
+ * partial transaction. Does no I/O.
  */
 final class ChangeCount {
     private ChangeCount() {}

@@ -29,11 +29,11 @@ public interface ClusterMembers {
     }
 
     /**
-     * Checks whether applying {@code action} to a member now would endanger the quorum. This is the single safety check
-     * for every operation that takes a voter away. Call it on the leader.
+     * Checks whether applying {@code action} to a member now would endanger the quorum. Every operation that makes a
+     * voter unavailable or removes its vote uses this check. Call it on the leader.
      *
-     * <p>A caller that acts on the result should repeat the check for a while, passing the time since its first check
-     * as {@code heardWithin}. Otherwise a voter that failed just after its last response still counts as reachable.
+     * <p>A voter that failed just after its last response still counts as reachable. A caller that acts on the result
+     * should therefore repeat the check for a while, passing the time since its first check as {@code heardWithin}.
      *
      * @param heardWithin voters that responded within this period count as reachable
      * @return a human-readable reason why the action is unsafe, or empty if it is safe
@@ -43,8 +43,8 @@ public interface ClusterMembers {
     }
 
     /**
-     * Registers a cleanup of per-member system records. It runs for every member that is removed, by any caller, and
-     * for members that were removed earlier.
+     * Registers a cleanup that deletes a member's system records (replicated cluster metadata) after that member is
+     * removed from the cluster. The cleanup also runs for members that were removed before this call.
      */
     default void clearWithMember(MemberBelongings belongings) {}
 
@@ -53,8 +53,8 @@ public interface ClusterMembers {
 
     /**
      * Adds a learner (a non-voting member). Its id, name and address must be unused, and it must already be running: if
-     * the leader cannot reach it within a few seconds, the future fails and nothing changes. Completes once the learner
-     * has also responded as a member.
+     * the leader cannot reach it within a few seconds, the future fails and nothing changes. Completes after the change
+     * is committed and the learner has responded to the leader again.
      */
     CompletableFuture<Void> addLearner(Member member);
 

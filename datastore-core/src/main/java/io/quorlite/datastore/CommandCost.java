@@ -23,7 +23,7 @@ final class CommandCost {
     /** The bytes for the header, numbers and flags of a command, operation or compare, rounded up. */
     private static final int OVERHEAD_BYTES = 64;
 
-    /** The encoding overhead in bytes of one transaction or SQL string in a commit group. */
+    /** The encoding overhead in bytes of each SQL transaction, and of each distinct SQL string, in a log entry. */
     private static final int SQL_OVERHEAD_BYTES = 16;
 
     private CommandCost() {}

@@ -9,9 +9,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Proposes the commit groups of SQL databases to the Raft log. Thread-safe. */
+/** Proposes commit groups (SQL transactions that share one log entry) to the Raft log. Thread-safe. */
 final class CommitGroupProposer implements CommitGroupLog {
-    /** The delay before a duplicate proposal is retried after an overload or timeout. */
+    /**
+     * The delay before proposing a commit group again, if its outcome is unknown and the previous retry failed with an
+     * overload or a timeout.
+     */
     private static final long RETRY_MILLIS = 1_000;
 
     private final Proposer proposer;
@@ -49,9 +52,9 @@ final class CommitGroupProposer implements CommitGroupLog {
     }
 
     /**
-     * Proposes a duplicate of a commit group whose outcome is unknown, because the database accepts no writes until the
-     * outcome is known. If both entries commit, the second is a no-op. A failure of the duplicate says nothing about
-     * the original.
+     * Proposes a commit group (SQL transactions that share one log entry) again after its first proposal ended with an
+     * unknown outcome. The SQL database accepts no writes until one of the proposals is resolved. If both commit, the
+     * second is a no-op. A failure of this proposal does not prove that the first one failed.
      */
     private void proposeAgain(CommitGroup round, long term) {
         var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {

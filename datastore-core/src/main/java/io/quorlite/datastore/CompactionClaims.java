@@ -8,16 +8,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a kube-apiserver compact a full store. Before each compaction the apiserver writes the revision to {@code compact_rev_key}, and
- * it does not compact if that write fails. Thread-safe.
+ * Exempts kube-apiserver's writes to {@code compact_rev_key} from the storage quota, so that it can still compact a
+ * full store. The apiserver writes that key before each compaction, and does not compact if the write fails.
+ * Thread-safe.
  */
 final class CompactionClaims {
     private static final Bytes KEY = Bytes.utf8("compact_rev_key");
 
-    /** The value is a revision in decimal digits. */
+    /** The size limit for the value of {@code compact_rev_key}, which is a revision in decimal digits. */
     private static final int VALUE_BYTES_MAX = 20;
 
-    /** Keeps a client from growing a full store through this key. */
+    /**
+     * The minimum interval between two writes of {@code compact_rev_key} that bypass the quota, so that a client cannot
+     * keep growing a full store through this key.
+     */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier nanoClock;
@@ -28,7 +32,10 @@ final class CompactionClaims {
         this.nextNanos = nanoClock.getAsLong();
     }
 
-    /** Returns whether {@code command} is such a write and may exceed the quota now. */
+    /**
+     * Returns whether {@code command} may bypass the storage quota: it is kube-apiserver's write of
+     * {@code compact_rev_key}, and the rate limit for such writes allows it.
+     */
     boolean admit(Command command) {
         return command instanceof Command.Write write && isClaim(write.txn()) && tryAcquire();
     }

@@ -13,31 +13,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the rows that compaction made obsolete, in small slices between apply batches.
+ * Physically deletes the rows that a compaction of the key history made obsolete. It works in slices: short database
+ * transactions that run between batches of applied log entries.
  *
- * <p>While there are no writes, slices run back to back. Under write load the sweep uses a thirtieth of the writer's
- * time, or more if it would otherwise fall behind the writes. Thread-safe; slices run on the maintenance thread, which
- * shares the write lock with the apply thread.
+ * <p>While there are no writes, slices run back to back. Under write load they hold the database's write lock for a
+ * thirtieth of the time, or longer if deletion would otherwise fall behind the writes. Thread-safe; slices run on the
+ * maintenance thread, which shares the write lock with the apply thread.
  */
 final class CompactionSweep {
     /**
-     * The maximum rows per slice. A slice blocks the apply thread for about 0.5 ms, or 2 ms if obsolete rows are
-     * interleaved with live ones.
+     * The maximum number of rows that one deletion step (a slice) processes. A step blocks the apply thread for about
+     * 0.5 ms, or 2 ms if obsolete rows are interleaved with live ones.
      */
     private static final int SLICE_ROWS_MAX = 200;
 
-    /** The pause after a slice under write load, as a multiple of the slice's duration. */
+    /**
+     * The pause between two deletion steps (slices) while clients are writing, as a multiple of the last step's
+     * duration.
+     */
     private static final int PAUSE_SHARE = 29;
 
     /**
-     * The maximum number of revisions written between two slices. At full load the sweep must outpace the writes, or
-     * each compaction would leave more to sweep than the previous one.
+     * The maximum number of revisions that clients write during the pause between two deletion steps (slices). Deletion
+     * must outpace the writes, or each compaction would leave more obsolete rows than the previous one.
      */
     private static final int REVISIONS_PER_SLICE = SLICE_ROWS_MAX / 3;
 
     /**
-     * Replaces {@link #PAUSE_SHARE} if another compaction arrives before the sweep has finished, so that obsolete rows
-     * do not accumulate without limit.
+     * The shorter pause between two deletion steps, as a multiple of the last step's duration. It applies if a new
+     * compaction arrives before the previous one's rows are deleted, so that obsolete rows do not accumulate without
+     * limit.
      */
     private static final int PAUSE_SHARE_BEHIND = 1;
 
@@ -59,13 +64,16 @@ final class CompactionSweep {
         this.fatal = fatal;
     }
 
-    /** Schedules a sweep after a compaction was applied. */
+    /**
+     * Starts deleting obsolete rows after a compaction was applied. If an earlier deletion is still running, it speeds
+     * up.
+     */
     synchronized void compacted() {
         behind = scheduled;
         wake();
     }
 
-    /** Schedules a slice, unless one is scheduled already, to check for remaining work. */
+    /** Schedules a deletion step that checks for remaining obsolete rows, unless a step is already scheduled. */
     synchronized void wake() {
         again = true;
         if (!scheduled) {
@@ -74,7 +82,7 @@ final class CompactionSweep {
         }
     }
 
-    /** Completes when all compactions applied before the call have been fully swept. */
+    /** Completes when the obsolete rows of all compactions applied before the call have been deleted. */
     synchronized CompletableFuture<Void> swept() {
         CompletableFuture<Void> swept = new CompletableFuture<>();
         waiters.add(swept);
@@ -135,7 +143,10 @@ final class CompactionSweep {
         return written == 0 ? 0 : Math.min(slice.nanos * PAUSE_SHARE, elapsed / written * REVISIONS_PER_SLICE);
     }
 
-    /** One slice of the sweep. Records its duration, the current revision and whether work remains. */
+    /**
+     * One deletion step, which removes a limited number of obsolete rows. Records its duration, the current revision
+     * and whether rows remain.
+     */
     private static final class Slice implements StoreState.Batch {
         private boolean pending;
         private long nanos;

@@ -19,8 +19,8 @@ final class CorruptRows {
     }
 
     /**
-     * Records the corruption and returns whether the member may keep running. Returns false if SQLite itself reports
-     * the file as corrupt, because a write could make that worse.
+     * Records a corruption error and returns whether the member may keep running: true if only a row's checksum failed,
+     * false if SQLite itself reports the file as corrupt, because a write could then make it worse.
      */
     boolean isTolerable(CorruptDatabaseException damage) {
         if (damage.getCause() != null) {

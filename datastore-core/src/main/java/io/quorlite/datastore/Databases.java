@@ -59,14 +59,15 @@ public final class Databases {
     private final Supplier<SqlTransport> leaders;
 
     /**
+     * Creates the API for this member's SQL databases.
+     *
      * @param node this member's name
      * @param open this member's replicas of the databases
      * @param timer cancels statements that time out
      * @param leading whether this member is the leader, from a recently cached status
      * @param elected whether this member is the leader right now; more expensive than {@code leading}
      * @param replaceable whether other members may have data that this member lost
-     * @param leaders creates transports to the current leader, whose {@link LeaderSessions} opens sessions with
-     *     {@link #leaderSource}
+     * @param leaders creates the transports over which sessions forward their calls to the current leader
      */
     Databases(
             String node,
@@ -191,11 +192,11 @@ public final class Databases {
     private CompletableFuture<Boolean> createOnce(String name) {
         String record = DatabaseRecord.recordOf(name);
         return records.sync().thenCompose(synced -> {
-            // read first, so that its version reveals later creations
+            // read the last database id first, so that the commit below fails if another database is created meanwhile
             Optional<SystemRecord> last = records.get(DatabaseRecord.LAST_ID);
             if (records.get(record).isPresent()) {
-                // The apply thread publishes another member's record before it opens the database. A read barrier waits
-                // for both.
+                // The database was created through another member, and the apply thread makes its system record visible
+                // before it opens the file. A second linearizable sync waits until the file is open.
                 return database(name) != null
                         ? CompletableFuture.completedFuture(true)
                         : records.sync().thenApply(opened -> true);
@@ -302,10 +303,10 @@ public final class Databases {
     }
 
     /**
-     * Returns the source of sessions that this member, as leader, runs for clients of other members. May block.
+     * Returns the source of the SQL sessions that this member, as leader, runs for clients whose calls a follower
+     * forwards. May block.
      *
-     * @param id the database's id in hex, as sent by {@link #session}; the name may have been reused for another
-     *     database
+     * @param id the database's id in hex; followers send the id because a name can be reused after a drop
      */
     SessionSource leaderSource(String id) throws SessionException {
         SqlDatabase known = open.get(Long.parseUnsignedLong(id, 16));
@@ -339,13 +340,16 @@ public final class Databases {
         };
     }
 
-    /** The consistency that an export requires. */
+    /** The consistency required when an SQL database is exported to a file. */
     public enum Export {
-        /** The export contains all writes acknowledged before the call. It fails if no quorum is reachable. */
+        /**
+         * A linearizable export: the file contains all writes acknowledged before the call. The export fails if no
+         * quorum is reachable.
+         */
         WHOLE,
         /**
-         * The export contains this member's local data. It may lack the newest writes, and also data that this member
-         * lost and that no other member has.
+         * An export of this member's local data, which needs no quorum. The file may lack the newest writes. If this
+         * member lost data that no other member has, the file contains what is left.
          */
         STALE
     }
@@ -397,7 +401,10 @@ public final class Databases {
         return database;
     }
 
-    /** Waits until the local database names are current, because the name may now belong to a different database. */
+    /**
+     * Waits until this member has applied all acknowledged creations and drops of databases, so that a name does not
+     * resolve to a database that was dropped.
+     */
     private void awaitNames() {
         try {
             records.sync().get();
@@ -428,8 +435,8 @@ public final class Databases {
     }
 
     /**
-     * Allows the export of an incomplete replica only if no other member can have more data and the replica is not
-     * empty.
+     * Rejects the export of a corrupt or incomplete replica if another member may have more of the data, or if the
+     * replica is empty.
      */
     private void requireBestReplica(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {

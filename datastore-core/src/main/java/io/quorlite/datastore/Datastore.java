@@ -48,7 +48,10 @@ import java.util.function.Supplier;
  * {@link DatastoreException}. They complete on the store's threads, so dependent stages must not block.
  */
 public final class Datastore implements AutoCloseable {
-    /** The timeout for the members' responses in {@link #finalizeUpgrade}. A running member needs a fraction of it. */
+    /**
+     * How long {@link #finalizeUpgrade} waits for all members to confirm their release. A running member responds much
+     * faster.
+     */
     private static final Duration FINALIZE_TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberNode node;
@@ -85,7 +88,7 @@ public final class Datastore implements AutoCloseable {
      * @param backup a Quorlite backup or an etcd snapshot; not modified
      * @return the backup's metadata
      * @throws IOException if the backup is corrupt, or the directory already contains data
-     * @throws IllegalArgumentException if {@code config} has peers or an invitation
+     * @throws IllegalArgumentException if {@code config} has peers or is configured to join an existing cluster
      */
     public static Backup restore(Path backup, DatastoreConfig config) throws IOException {
         return restore(backup, config, 0);
@@ -102,9 +105,12 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Restores a backup into a new directory, with a chosen first revision.
+     * Restores a backup into the data directory of {@code config}, as a new single-node cluster whose first revision
+     * the caller chooses. Blocks.
      *
-     * @param bumpRevision the number of revisions to add to the backup's revision; 0 chooses it from the clock
+     * @param seen the highest known revision of the cluster that the new one replaces
+     * @param bumpRevision the number of revisions to add to the backup's revision; 0 derives the number from the
+     *     current time
      * @throws IllegalArgumentException if the first revision would not exceed {@code seen}, or would be too large
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
@@ -130,7 +136,7 @@ public final class Datastore implements AutoCloseable {
 
     /**
      * Returns a client that makes requests with the permissions of {@code caller}, for servers that authenticate their
-     * own clients. Requests made directly on this class run as {@link Caller#HOST}.
+     * own clients. Requests made directly on this class run as the embedding application, {@link Caller#HOST}.
      */
     public StoreClient client(Caller caller) {
         return new StoreClient(node, caller);
@@ -339,24 +345,26 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Returns the role planner's view of each member, sorted by id: whether it is reachable, whether it has caught up,
-     * and its requested role. Empty if this member is not the leader.
+     * Returns the leader's view of each member for automatic role management, sorted by id: whether the member is
+     * reachable, whether it has caught up, and its requested role. Empty if this member is not the leader.
      */
     public List<RoleMember> roles() {
         return node.group().roleView().members();
     }
 
     /**
-     * Returns the target numbers of voters and standbys: the value last set for the cluster, or else the configured
-     * one. Empty if automatic role management is off.
+     * Returns the numbers of voters and standbys (non-voting members that can replace a voter) that automatic role
+     * management maintains: the value last set for the cluster, or else the configured one. Empty if automatic role
+     * management is off.
      */
     public Optional<RoleTargets> roleTargets() {
         return node.group().roleKeeper().targets();
     }
 
     /**
-     * Sets the target numbers of voters and standbys for the whole cluster. Members that were opened without role
-     * targets still do not manage roles.
+     * Sets the numbers of voters and standbys (non-voting members that can replace a voter) that automatic role
+     * management maintains, for the whole cluster. This does not enable role management on members that were opened
+     * without {@link DatastoreConfig#roleTargets()}.
      */
     public CompletableFuture<Void> roleTargets(RoleTargets targets) {
         return system().commit(SystemTxn.put(RoleTargets.RECORD_NAME, targets.encode()))
@@ -364,9 +372,9 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Prepares for {@link #close}: transfers leadership, then has a standby or spare, if there is one, replace this
-     * member as a voter. The member keeps serving throughout. After a restart it is promoted again if the role plan
-     * calls for it.
+     * Prepares for {@link #close}: transfers leadership, then has a non-voting member, if there is one, replace this
+     * member as a voter. This member keeps serving throughout. After a restart, automatic role management promotes it
+     * again if another voter is needed.
      *
      * <p>The future never fails. It completes when the handover is done, no member can take over, or {@code longest}
      * has elapsed.
@@ -449,9 +457,10 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Restores the running cluster as {@link #restoreCluster(Path, boolean, LongConsumer)} does, with separate overrides.
+     * Restores a running cluster from a backup, as {@link #restoreCluster(Path, boolean, LongConsumer)} does. Blocks.
      *
-     * @throws IllegalArgumentException if the revision bump is out of range
+     * @param options the safety checks to override, and the number of revisions to add to the backup's revision
+     * @throws IllegalArgumentException if that number of revisions is out of range
      */
     public long restoreCluster(Path backup, RestoreOptions options, LongConsumer sentBytes) throws IOException {
         return node.backups().restores().restore(backup, options, sentBytes);
@@ -468,15 +477,20 @@ public final class Datastore implements AutoCloseable {
     }
 
     /**
-     * Returns the plan of a restore with the revision bump of {@code options}.
+     * Returns what {@link #restoreCluster(Path, RestoreOptions, LongConsumer)} would do, without changing anything (a
+     * dry run). Blocks for a few seconds at most.
      *
-     * @throws IllegalArgumentException if the revision bump is out of range
+     * @param options the restore's options; only the number of revisions to add to the backup's revision is used
+     * @throws IllegalArgumentException if that number of revisions is out of range
      */
     public RestorePlan planRestore(BackupFacts backup, RestoreOptions options) {
         return node.backups().restores().plan(backup, options.bumpRevision());
     }
 
-    /** Returns the upload progress of the current cluster restore, or empty if no restore is in progress. */
+    /**
+     * Returns how much of the backup an online restore ({@link #restoreCluster}) has uploaded to this member, or empty
+     * if no restore is in progress.
+     */
     public Optional<RestoreProgress> restoreProgress() {
         return Optional.ofNullable(node.state().staging())
                 .map(staging -> new RestoreProgress(staging.bytes(), staging.staged()));
@@ -493,7 +507,7 @@ public final class Datastore implements AutoCloseable {
         return node.defragmentation().start(longest);
     }
 
-    /** Saves a snapshot record and compacts the Raft log. */
+    /** Compacts the Raft log now: records the applied index as a Raft snapshot, and discards old log entries. */
     public CompletableFuture<Void> compactLog() {
         return node.log().compact();
     }

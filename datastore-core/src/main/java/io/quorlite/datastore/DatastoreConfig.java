@@ -225,8 +225,8 @@ public record DatastoreConfig(
         }
 
         /**
-         * Sets the initial members, which must include one with this member's name. An id of 0 is derived
-         * automatically.
+         * Sets the initial members, which must include one with this member's name. If a member's id is 0, the id is
+         * derived from the cluster token and the member's name and address.
          */
         public Builder peers(List<Member> peers) {
             this.peers = List.copyOf(peers);
@@ -333,7 +333,7 @@ public record DatastoreConfig(
             return this;
         }
 
-        /** Makes this a joining member, which waits until an existing cluster adds it. */
+        /** Makes this a joining member with the given cluster id and member id. It waits until that cluster adds it. */
         public Builder invitation(Invitation invitation) {
             this.invitation = invitation;
             return this;

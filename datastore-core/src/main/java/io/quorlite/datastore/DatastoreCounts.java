@@ -86,19 +86,19 @@ public final class DatastoreCounts {
         return node.log().proposer().failed();
     }
 
-    /** Returns the number of entry batches that took longer than 100 ms to apply. */
+    /** Returns the number of batches of log entries that took longer than 100 ms to apply. */
     public long slowApplies() {
         return node.replica().counts().slow();
     }
 
-    /** Returns whether this member is installing a snapshot from another member. */
+    /** Returns whether this member is installing a Raft snapshot from another member. */
     public boolean isInstalling() {
         return node.replica().counts().isInstalling();
     }
 
     /**
-     * Returns the latency histogram of database commits of entry batches. It excludes the disk sync, which happens
-     * separately.
+     * Returns the latency histogram of the SQLite commits with which this member applies batches of log entries. The
+     * latency excludes the disk sync, which happens separately.
      */
     public Durations commits() {
         return node.replica().counts().commits();

@@ -30,9 +30,9 @@ public final class DatastoreException extends RuntimeException {
         TOO_MANY_OPERATIONS,
         /** The request, or its result, exceeds a size limit. */
         REQUEST_TOO_LARGE,
-        /** The put has a value although it sets {@code ignoreValue}. */
+        /** The put request contains a value although it sets {@code ignoreValue}. */
         VALUE_PROVIDED,
-        /** The put has a lease although it sets {@code ignoreLease}. */
+        /** The put request contains a lease although it sets {@code ignoreLease}. */
         LEASE_PROVIDED,
         /** The range request's sort option is invalid. */
         INVALID_SORT,
@@ -46,7 +46,7 @@ public final class DatastoreException extends RuntimeException {
         LEADER_CHANGED,
         /** A read timed out. */
         TIMEOUT,
-        /** A write did not complete in time or lost its result. It may have been applied, or may still be. */
+        /** A write timed out or its result was lost. The write may have been applied, or may still be. */
         OUTCOME_UNKNOWN,
         /** This member is a learner and does not serve the operation. */
         LEARNER,

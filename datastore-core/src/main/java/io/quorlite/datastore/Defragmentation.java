@@ -18,23 +18,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns the database's unused space to the file system, in small slices between apply batches. Only one run is active
- * at a time; concurrent callers share its result. Thread-safe; slices run on the maintenance thread, which shares the
- * write lock with the apply thread.
+ * Returns the key-value database's unused space to the file system. It works in slices: short database transactions
+ * that run between batches of applied log entries. Only one defragmentation runs at a time; concurrent callers share
+ * its result. Thread-safe; slices run on the maintenance thread, which shares the write lock with the apply thread.
  */
 final class Defragmentation {
-    /** The pause after a slice under write load, as a multiple of the slice's duration. */
+    /**
+     * The pause between two defragmentation steps (slices) while clients are writing, as a multiple of the last step's
+     * duration.
+     */
     private static final int PAUSE_SHARE = 9;
 
     /** The polling interval while waiting for a compaction to finish. */
     private static final long COMPACTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The retry interval while a reader prevents WAL truncation. Each attempt blocks the writer for up to 50 ms. */
+    /**
+     * The retry interval while an open read prevents truncation of SQLite's WAL. Each attempt blocks writes for up to
+     * 50 ms.
+     */
     private static final long READER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The WAL size at which defragmentation pauses. During a long read, such as a backup, all moved pages accumulate in
-     * the WAL. Ordinary writes alone stay below this size.
+     * The size of SQLite's WAL at which defragmentation pauses until the WAL can be truncated. During a long read, such
+     * as a backup, all pages that defragmentation moves accumulate in the WAL. Ordinary writes alone stay below this
+     * size.
      */
     private static final long WAL_BYTES_MAX = 64L << 20;
 
@@ -91,7 +98,7 @@ final class Defragmentation {
         return currentRun != null;
     }
 
-    /** Returns the histogram of run durations. */
+    /** Returns the histogram of the durations of finished defragmentations. */
     Durations durations() {
         return durations;
     }
@@ -100,7 +107,7 @@ final class Defragmentation {
         currentRun = null;
     }
 
-    /** One defragmentation run, consisting of many slices. */
+    /** One defragmentation from start to finish, executed as many short steps. */
     private final class Run {
         private final CompletableFuture<DefragmentResult> result = new CompletableFuture<>();
         private final long longestNanos;
@@ -188,7 +195,10 @@ final class Defragmentation {
         }
     }
 
-    /** One slice of a run. Records its duration, the current revision and whether the run is done or must wait. */
+    /**
+     * One short step of a defragmentation. Records its duration, the current revision, and whether the defragmentation
+     * is done or must wait for a compaction.
+     */
     private static final class Slice implements StoreState.Batch {
         private final boolean rows;
         private boolean done;

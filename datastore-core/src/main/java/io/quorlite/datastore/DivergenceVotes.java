@@ -40,15 +40,22 @@ final class DivergenceVotes {
     private static final String REQUEST_PREFIX = "sql-differs/";
     private static final String VOTE_PREFIX = "sql-result/";
 
-    /** The number of polls for which a settled vote request is kept, so that a diverged leader has time to see it. */
+    /**
+     * The number of polls for which a member keeps its vote request in the system records after its own replica is
+     * usable again, so that a leader that lost the vote has time to see the result.
+     */
     private static final int SETTLED_POLLS = 30;
 
     private final Replication replication;
     private final SystemRecords records;
     private final SqlDatabases databases;
-    private final TreeMap<String, Integer> settled = new TreeMap<>(); // polls since settled, by vote request
+    // by vote request: the number of polls since the vote was decided
+    private final TreeMap<String, Integer> settled = new TreeMap<>();
 
-    /** The last commit group in which this member's result lost the vote, by database id. */
+    /**
+     * By database id, the sequence number of the last commit group (SQL transactions that share one log entry) for
+     * which this member's result hash lost a vote.
+     */
     private final Map<Long, Long> lostVotes = new HashMap<>();
 
     DivergenceVotes(Replication replication, SystemRecords records, SqlDatabases databases) {
@@ -79,7 +86,10 @@ final class DivergenceVotes {
         return REQUEST_PREFIX + hex(database) + "/" + hex(asker);
     }
 
-    /** Publishes this member's vote requests, votes on those of others, and deletes settled ones. Does not block. */
+    /**
+     * Advances the votes on diverged SQL databases: requests a vote if this member's result hash differs from the
+     * leader's, votes on other members' requests, and deletes the system records of finished votes. Does not block.
+     */
     void poll() {
         long self = replication.status().memberId();
         for (long id : databases.needingSnapshots()) {
@@ -124,7 +134,8 @@ final class DivergenceVotes {
             String value = hex(question.round()) + " " + hex(result);
             write(List.of(new Change(question.voteRecordOf(self), Bytes.utf8(value))));
         }
-        // The vote's records outlive the repair, and must not condemn the snapshot that replaced the diverged replica.
+        // The vote stays in the system records after this member has repaired its replica with a snapshot. Mark the
+        // replica as diverged only once per vote.
         if (result == question.leaders()
                 && !database.needsSnapshot()
                 && !Long.valueOf(question.round()).equals(lostVotes.get(question.database()))
@@ -135,8 +146,8 @@ final class DivergenceVotes {
     }
 
     /**
-     * Returns this member's result hash for the commit group: 0 if its replica is unusable, null if it has not applied
-     * the group yet.
+     * Returns this member's vote: its result hash for the disputed commit group (SQL transactions that share one log
+     * entry). Returns 0 if its replica is unusable, or null if it has not applied the group yet.
      */
     private static @Nullable Long result(SqlDatabase database, VoteRequest question) {
         ResultDifference difference = database.difference();
@@ -172,8 +183,10 @@ final class DivergenceVotes {
     }
 
     /**
-     * Returns the state of the vote on a local database whose result differs from the leader's. Callable from any
-     * thread.
+     * Returns the current result of the vote on whether this member or the leader has diverged, for the SQL database
+     * with the given id. Callable from any thread.
+     *
+     * @param difference the mismatch between this member's result hash and the leader's
      */
     Verdict verdict(long id, ResultDifference difference) {
         long self = replication.status().memberId();
@@ -191,7 +204,10 @@ final class DivergenceVotes {
         return ResultVote.of(difference.own(), difference.expected(), told.values(), voters.size());
     }
 
-    /** Returns the voters' result hashes by member id, including the requester's if it is a voter. */
+    /**
+     * Returns the votes cast so far on a request: each voter's result hash, by member id. The requesting member's own
+     * hash is included if that member is a voter.
+     */
     private TreeMap<Long, Long> votes(VoteRequest question) {
         TreeMap<Long, Long> told = new TreeMap<>();
         for (long voter : voters()) {

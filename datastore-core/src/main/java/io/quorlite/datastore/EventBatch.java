@@ -6,13 +6,16 @@ import io.quorlite.watch.WatchHub;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the watch events of one batch of entries. Used by the apply thread, for one batch only. */
+/** Collects the watch events of one batch of applied log entries. Used by the apply thread, for one batch only. */
 final class EventBatch {
     private final List<KeyEvent> events = new ArrayList<>();
     private final PreviousVersions previous;
 
     /**
-     * @param previous looks up a key's previous version, even if a compaction in the same batch covers it
+     * Creates an empty batch of watch events.
+     *
+     * @param previous looks up a key's previous value for watches that request it, even if a compaction in the same
+     *     batch of log entries has discarded that version
      */
     EventBatch(PreviousVersions previous) {
         this.previous = previous;
@@ -22,7 +25,9 @@ final class EventBatch {
         events.addAll(added);
     }
 
-    /** Publishes the events to the hub, one main revision at a time. */
+    /**
+     * Passes the collected events, one revision at a time, to the {@link WatchHub}, which dispatches them to watches.
+     */
     void publish(WatchHub hub) {
         for (int from = 0, to; from < events.size(); from = to) {
             long main = events.get(from).kv().modRevision();

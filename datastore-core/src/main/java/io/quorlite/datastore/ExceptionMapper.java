@@ -95,7 +95,10 @@ final class ExceptionMapper {
         return translated;
     }
 
-    /** Maps the unexpected exception of a read. If the member keeps serving, the error says so. */
+    /**
+     * Maps an unexpected exception of a read. If the exception does not prove corruption, the member keeps running
+     * while it checks its data, and the error advises the client to retry on another member.
+     */
     static DatastoreException ofRead(Throwable failure) {
         DatastoreException mapped = of(failure);
         return Integrity.isInconclusive(failure)

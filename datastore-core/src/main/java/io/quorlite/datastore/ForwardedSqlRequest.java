@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * response  the reply to that message
  * </pre>
  */
-@SuppressWarnings("ArrayRecordComponent") // ownership is transferred; never compared
+@SuppressWarnings("ArrayRecordComponent") // the array is never shared, and instances are never compared
 record ForwardedSqlRequest(long memberId, byte[] message) {
     private static final byte VERSION = 4; // 1 is a LeaseRequest, 2 a MembershipRequest, 3 a HashRequest
     private static final int HEAD_BYTES = 1 + Long.BYTES;

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link ClusterMembers} on the Raft group. Thread-safe. */
 final class GroupMembers implements ClusterMembers {
-    /** The timeout of a membership change: long enough for a multi-step change plus one that is ahead of it. */
+    /**
+     * The timeout of a membership change: long enough for a change that takes several Raft steps and first has to wait
+     * for another change.
+     */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Replication replication;
@@ -26,7 +29,9 @@ final class GroupMembers implements ClusterMembers {
     private final FormerMembers former;
 
     /**
-     * @param attempts the retrier, whose timeout must be {@link #TIMEOUT}
+     * Creates the membership API.
+     *
+     * @param attempts retries membership changes; its timeout must be {@link #TIMEOUT}
      */
     GroupMembers(Replication replication, LeaderRetries attempts, RoleView view, FormerMembers former) {
         this.replication = replication;
@@ -80,7 +85,10 @@ final class GroupMembers implements ClusterMembers {
         return change(new MemberChange.Remove(memberId)).thenCompose(removed -> former.clear());
     }
 
-    /** Submits the change, and retries while another change (from the role keeper, for example) is in progress. */
+    /**
+     * Submits a membership change, and retries while another one is in progress, such as a promotion by automatic role
+     * management.
+     */
     private CompletableFuture<Void> change(MemberChange change) {
         return attempts.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
     }

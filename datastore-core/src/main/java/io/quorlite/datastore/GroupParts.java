@@ -30,6 +30,8 @@ record GroupParts(
         MembershipRequestHandler changes,
         MemberOrders orders) {
     /**
+     * Creates and connects the components that manage membership and roles.
+     *
      * @param terminated supplies a future that completes when the member has terminated
      */
     static GroupParts of(

@@ -27,8 +27,8 @@ final class HashCheck {
     static final long TICK_MILLIS = 5_000;
 
     /**
-     * The number of consecutive checks for which a difference must persist, because a member may be in the middle of a
-     * restore.
+     * The number of consecutive checks in which members' hashes must differ before the leader acts. A brief difference
+     * is normal while members load a backup in an online restore.
      */
     static final int CONFIRMING_CHECKS = 3;
 
@@ -44,8 +44,11 @@ final class HashCheck {
     private volatile int differingChecks; // consecutive checks that found a difference; written by the timer
 
     /**
-     * @param trail the hashes of the entries that this member applied
-     * @param outvoted runs once per database when this member is known to have diverged; must not block
+     * Creates the periodic divergence check.
+     *
+     * @param trail the hashes of this member's data after recently applied entries
+     * @param outvoted runs when this member is known to have diverged, and not again until its database is replaced;
+     *     must not block
      */
     HashCheck(Replication replication, ClusterVersion version, Alarms alarms, HashTrail trail, Runnable outvoted) {
         this.replication = replication;
@@ -56,8 +59,8 @@ final class HashCheck {
     }
 
     /**
-     * Runs one check; call it every {@link #TICK_MILLIS}. Does nothing below cluster version 0.2, as 0.1 members lack
-     * this RPC.
+     * Runs one divergence check: a follower sends its hashes to the leader, and the leader compares all hashes. Call it
+     * every {@link #TICK_MILLIS}. Does nothing below cluster version 0.2, because members of release 0.1 lack the RPC.
      */
     void tick() {
         if (!version.isAtLeast(0, 2)) {
@@ -71,7 +74,8 @@ final class HashCheck {
         synchronized (reportedHashes) {
             reportedHashes.clear(); // the hashes may be stale by the time this member leads again
         }
-        long life = trail.generation(); // read first: the response applies to the current database only
+        // read before the request, so that the response is ignored if the database is replaced meanwhile
+        long life = trail.generation();
         var unused = ask().thenAccept(answer -> handleResponse(answer, life));
     }
 
@@ -105,9 +109,9 @@ final class HashCheck {
     }
 
     /**
-     * Returns the verdict on this member's data, based on the hashes it collected as leader. The verdict stays
-     * {@code DIFFERENT} while a difference found by any leader is unresolved, or if this member diverged and no longer
-     * reports hashes.
+     * Returns whether the leader's data matches the other members', judged from the hashes that this member collected
+     * as leader. The result is {@code DIFFERENT} as long as a CORRUPT alarm for differing hashes is raised, or if this
+     * member is known to have diverged.
      */
     HashVerdict verdict() {
         return verdict(comparison());

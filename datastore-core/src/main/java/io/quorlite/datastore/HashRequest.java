@@ -23,10 +23,12 @@ record HashRequest(long memberId, Hashes hashes) {
     private static final byte JUDGED = 2;
 
     /**
-     * The leader's response.
+     * The leader's response to a member's hashes.
      *
+     * @param leader whether the leader's own data matches the other members'
      * @param outvoted whether the requester has definitely diverged
-     * @param same the members whose entire data is identical, provided that they include all voters; otherwise empty
+     * @param same the ids of the members whose entire data is identical, provided that they include all voters;
+     *     otherwise empty
      */
     record Response(HashVerdict leader, boolean outvoted, Set<Long> same) {
         static final Response NONE = new Response(HashVerdict.UNKNOWN, false, Set.of());
@@ -72,6 +74,8 @@ record HashRequest(long memberId, Hashes hashes) {
     }
 
     /**
+     * Decodes a request from its wire format.
+     *
      * @throws IllegalArgumentException if the request is malformed
      */
     static HashRequest decode(byte[] question) {

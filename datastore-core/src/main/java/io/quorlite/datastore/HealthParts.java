@@ -28,7 +28,7 @@ record HealthParts(
         CorruptRows damagedRows,
         LocalAlarms own,
         Alarms alarms) {
-    /** The suffix for the name of an alarm that does not clear automatically. */
+    /** The suffix that the member's status appends to the name of an alarm that stays raised until it is disarmed. */
     private static final String RAISED = " until disarmed";
 
     /** The bytes that an SQL statement is assumed to add, since its real growth is unknown until it has run. */
@@ -66,7 +66,8 @@ record HealthParts(
     }
 
     /**
-     * Reacts to the disk becoming full, or no longer full. While it is full, the WAL and the Raft log are kept short.
+     * Reacts to the disk becoming full, or no longer full. While the disk is full, the member keeps SQLite's WAL small.
+     * When it becomes full, the member also compacts the Raft log and, if it is the leader, transfers leadership.
      */
     private static void spareDisk(boolean full, StoreState state, Replication replication, NodeFailure failure) {
         try {
@@ -80,7 +81,7 @@ record HealthParts(
         if (full) {
             var unusedCut = replication.compactLog(); // best effort; keeps entries that are still needed
             if (replication.status().isLeader()) {
-                // Another member may have free space, and a leader without any blocks the cluster.
+                // A leader with a full disk blocks the cluster's writes, and another member may have free space.
                 var unusedHandover = replication.transferLeadership(0);
             }
         }
@@ -115,8 +116,8 @@ record HealthParts(
     }
 
     /**
-     * Returns the reason (an alarm or low disk space, not the quota) why SQL writes are rejected, or null if they are
-     * allowed.
+     * Returns why SQL writes are currently rejected (a raised alarm or low disk space), or null if they are allowed.
+     * Does not check the SQL size quota.
      */
     @Nullable WriteRejection sqlRefusal() {
         if (alarms.isRaised(Alarm.Type.CORRUPT)) {

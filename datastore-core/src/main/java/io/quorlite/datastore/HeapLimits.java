@@ -6,13 +6,22 @@ package io.quorlite.datastore;
  * @param heapBytes the JVM's maximum heap
  */
 public record HeapLimits(long heapBytes) {
-    /** An idle node's live data, and the space that the collector needs. */
+    /**
+     * The heap reserved as a baseline: the live objects of an idle member, plus the space that the garbage collector
+     * needs.
+     */
     private static final long BASE_BYTES = 24L << 20;
 
-    /** The heap that a recommendation adds for a survivor space, which the JVM does not count, and the unit to which it rounds. */
+    /**
+     * The unit to which a recommended heap size is rounded up. One more unit is added for a survivor space, which
+     * {@link Runtime#maxMemory} does not count.
+     */
     private static final long STEP_BYTES = 32L << 20;
 
-    /** Deleting all keys takes about as much heap again as their index, so the index must stay below half. */
+    /**
+     * The percentage of the usable heap that the in-memory key index may occupy. It is below half, because deleting all
+     * keys temporarily needs about as much heap again as their index.
+     */
     private static final int INDEX_PERCENT = 40;
 
     private static final int LOADABLE_INDEX_PERCENT = 50;
@@ -23,27 +32,39 @@ public record HeapLimits(long heapBytes) {
         return new HeapLimits(Runtime.getRuntime().maxMemory());
     }
 
-    /** Returns the heap that is left for data and requests. */
+    /**
+     * Returns the bytes of heap available for data and requests: the maximum heap minus a fixed baseline for the idle
+     * member, but at least a quarter of the heap.
+     */
     public long usableBytes() {
         return Math.max(heapBytes - BASE_BYTES, heapBytes / 4);
     }
 
-    /** Returns the size of the key index from which writes that grow it are rejected. */
+    /**
+     * Returns the size limit of the in-memory key index, in bytes. At the limit, writes that grow the index are
+     * rejected.
+     */
     public long indexBytes() {
         return percent(INDEX_PERCENT);
     }
 
-    /** Returns the size of the key index from which the member warns. */
+    /** Returns the size of the in-memory key index, in bytes, at which the member logs a warning. */
     public long indexWarningBytes() {
         return percent(WARNING_INDEX_PERCENT);
     }
 
-    /** Returns the largest key index that a restore may load. It exceeds {@link #indexBytes}, so that a full store's backup fits. */
+    /**
+     * Returns the size in bytes of the largest in-memory key index that restoring a backup may build. It exceeds
+     * {@link #indexBytes}, so that a backup of a store at that limit can be restored.
+     */
     public long loadableIndexBytes() {
         return percent(LOADABLE_INDEX_PERCENT);
     }
 
-    /** Returns the heap for the results of concurrent reads, and again for the results of one log entry. */
+    /**
+     * Returns the heap limit for request results, in bytes. The limit applies once to all concurrent reads together,
+     * and separately to the log entry being applied.
+     */
     public long resultBytes() {
         return percent(RESULT_PERCENT);
     }

@@ -12,12 +12,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the watch hub access to the database's key history. Thread-safe. */
+/**
+ * Reads past key events from the database for the {@code WatchHub}, which dispatches events to watches. Thread-safe.
+ */
 final class HubHistory implements WatchHistory {
     private final StoreState state;
     private final Consumer<Throwable> fatal;
 
     /**
+     * Creates a reader of the key history for watches.
+     *
      * @param fatal receives unexpected errors, such as an unreadable or corrupt database, but not a
      *     {@code DatastoreException}
      */
@@ -29,7 +33,7 @@ final class HubHistory implements WatchHistory {
     @Override
     public WatchBatch read(long fromMain, long toMain, Predicate<Bytes> wanted, int revisionsMax, long bytesMax) {
         if (toMain > state.revision()) {
-            // The hub is notified of a revision just before it becomes visible to readers, so wait for that.
+            // Watches learn of a revision just before it becomes visible to readers, so wait until it is visible.
             state.awaitVisible();
         }
         return guarded(() -> {
@@ -38,8 +42,8 @@ final class HubHistory implements WatchHistory {
                         state.use(store -> store.history(fromMain, toMain, wanted, false, revisionsMax, bytesMax));
                 return new WatchBatch(batch.events(), batch.nextRevision() - 1);
             } catch (MvccException compacted) {
-                // Watches that need this revision get a compaction error from the compact revision check; others miss
-                // nothing.
+                // The revision was compacted, so return no events. The caller checks the compact revision and cancels
+                // the watches that needed it.
                 return new WatchBatch(List.of(), fromMain);
             }
         });

@@ -1,13 +1,15 @@
 package io.quorlite.datastore;
 
 /**
- * The heap that a member's key index takes, with its leases.
+ * The heap usage of a member's in-memory key index, including its lease table.
  *
  * @param usedBytes an estimate from the number and length of the keys and the number of their versions
  * @param heapBytes the member's maximum heap, from which {@link HeapLimits} derives the index's limit
  */
 public record IndexMemory(long usedBytes, long heapBytes) {
-    /** Returns the size from which the member rejects writes that grow the index. */
+    /**
+     * Returns the size limit of the key index, in bytes. At the limit, the member rejects writes that grow the index.
+     */
     public long limitBytes() {
         return new HeapLimits(heapBytes).indexBytes();
     }

@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the key index within its share of the heap, as {@link Quota} keeps the database within its size. Every member applies every
- * write, so the limit follows the smallest heap that any member has reported as tight. Thread-safe. */
+/**
+ * Rejects writes that would grow the in-memory key index beyond its share of the heap. Every member applies every
+ * write, so the limit is derived from the smallest heap among this member and the members that report their index as
+ * nearly full. Thread-safe.
+ */
 final class IndexQuota {
     static final long TICK_MILLIS = 1_000;
 
@@ -34,12 +37,19 @@ final class IndexQuota {
         return heap;
     }
 
-    /** Returns this member's heap size if its key index is near the limit, and 0 otherwise. */
+    /**
+     * Returns the heap size that this member reports to the cluster, in bytes: its maximum heap if its key index is
+     * near the limit, and 0 otherwise.
+     */
     long tightHeapBytes() {
         return status().isNearLimit() ? heap.heapBytes() : 0;
     }
 
-    /** Applies the limit of another member's heap, if that heap is smaller than this member's. */
+    /**
+     * Recomputes the key index's limit from the smaller of this member's heap and {@code otherHeapBytes}.
+     *
+     * @param otherHeapBytes the smallest heap among the members whose index is nearly full, or empty if there is none
+     */
     void limitTo(OptionalLong otherHeapBytes) {
         smallestHeap = new HeapLimits(Math.min(heap.heapBytes(), otherHeapBytes.orElse(Long.MAX_VALUE)));
         quota.set(smallestHeap.indexBytes());
@@ -50,10 +60,12 @@ final class IndexQuota {
     }
 
     /**
-     * Returns the error for a write that adds up to {@code growth} bytes to the index, or null if the write fits.
+     * Returns the error for a write that adds up to {@code growth} bytes to the in-memory key index, or null if the
+     * write fits.
      *
-     * @param fullyCompacted whether the store is compacted to its newest revision. Keys deleted in that revision leave the index only with
-     *     a later compaction, which needs a later revision, so a write may then exceed the limit, up to the size that a restore may load
+     * @param fullyCompacted whether the store is compacted up to its newest revision. If so, a write may exceed the
+     *     limit, up to {@link HeapLimits#loadableIndexBytes}: keys deleted in the newest revision leave the index only
+     *     with a later compaction, which first needs another write
      */
     @Nullable DatastoreException refusal(long growth, boolean fullyCompacted) {
         if (growth == 0) {
@@ -73,7 +85,10 @@ final class IndexQuota {
                         "the writes in flight may exceed the key index's heap limit; retry");
     }
 
-    /** Counts a write's growth until {@link #answered} is called. */
+    /**
+     * Reserves {@code growth} bytes of the key index's limit for a write in flight, until {@link #answered} releases
+     * them.
+     */
     void proposed(long growth) {
         proposedBytes.addAndGet(growth);
     }

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the detection and repair of corruption on this member. {@link Scrub} finds corrupt rows, and
- * {@link HashCheck} finds divergence from other members. {@link Rebuild} repairs either from a peer's snapshot; in a
- * single-node cluster, {@link CorruptRows} reports the lost rows instead. Thread-safe.
+ * Coordinates the detection and repair of corruption on this member. {@link Scrub} scans for rows with bad checksums,
+ * and {@link HashCheck} detects divergence from other members. In both cases {@link Rebuild} replaces the database with
+ * the leader's snapshot. In a single-node cluster, {@link CorruptRows} reports the corrupt rows instead. Thread-safe.
  */
 final class Integrity implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Integrity.class);
@@ -85,8 +85,9 @@ final class Integrity implements AutoCloseable {
     }
 
     /**
-     * Marks the diverged database and starts replacing it. The mark is written first, so that it cannot apply to the
-     * replacement.
+     * Starts replacing this member's database after it was found to have diverged from the majority. First writes a
+     * marker file that records the divergence across restarts; a marker written later could wrongly flag the new
+     * database.
      */
     void replaceOutvoted() {
         if (state.outOfService() != null || !trail.isDiverged()) {
@@ -146,8 +147,8 @@ final class Integrity implements AutoCloseable {
     }
 
     /**
-     * Starts a rebuild if {@code thrown} reports corruption. Returns true if a rebuild handles the error, so the member
-     * need not stop.
+     * Starts replacing the database with the leader's snapshot if {@code thrown} reports corruption. Returns true if
+     * such a rebuild handles the error, so that the member need not stop.
      */
     boolean tryRepair(RuntimeException thrown) {
         return thrown instanceof CorruptDatabaseException damage
@@ -155,7 +156,10 @@ final class Integrity implements AutoCloseable {
                 : thrown == state.outOfService();
     }
 
-    /** Handles the exception of a failed read: a failed checksum or an I/O error takes effect at once, and anything else starts a check. */
+    /**
+     * Handles the exception of a failed read. A checksum or I/O error is treated as a storage failure immediately; any
+     * other runtime exception starts a full integrity check of the database.
+     */
     void readFailed(Throwable thrown) {
         if (thrown instanceof RuntimeException unexplained && isInconclusive(unexplained)) {
             fullCheck.start(unexplained);
@@ -164,7 +168,10 @@ final class Integrity implements AutoCloseable {
         }
     }
 
-    /** Returns whether the exception of a read says nothing certain about the data or the disk. */
+    /**
+     * Returns whether a read's exception leaves open whether the database is corrupt: true for a missing row or an
+     * unexpected runtime exception, false for a checksum or I/O error.
+     */
     static boolean isInconclusive(Throwable thrown) {
         return thrown instanceof MissingRowException
                 || (thrown instanceof RuntimeException && !(thrown instanceof StorageException));
@@ -177,15 +184,18 @@ final class Integrity implements AutoCloseable {
     }
 
     /**
-     * Returns whether no other voter exists. Learners do not count: their data came from this member, and they cannot
-     * replace it.
+     * Returns whether this member is the only voter, so that no other member can supply a snapshot to repair it.
+     * Learners do not count, because their data came from this member.
      */
     private boolean isOnlyVoter() {
         long self = replication.status().memberId();
         return replication.members().stream().noneMatch(member -> !member.learner() && member.id() != self);
     }
 
-    /** Aborts any rebuild because the member is stopping with {@code cause}. Does not block. */
+    /**
+     * Aborts any replacement of a corrupt database that is in progress, because the member is stopping with
+     * {@code cause}. Does not block.
+     */
     void stop(Throwable cause) {
         rebuild.stop(cause);
     }

@@ -11,13 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The full check of the key-value database that follows an inconsistent read. Only a failure of this check marks the member corrupt.
- * Thread-safe.
+ * Verifies the whole key-value database after a read failed with an exception that does not prove corruption. The
+ * member counts as corrupt only if this check fails. Thread-safe.
  */
 final class IntegrityCheck {
     private static final Logger log = LoggerFactory.getLogger(IntegrityCheck.class);
 
-    /** A client that repeats a failing read must not keep the disk busy, so checks take at most a tenth of the time. */
+    /**
+     * The pause after an integrity check, as a multiple of that check's duration. Checks thus run at most a tenth of
+     * the time, even if a client keeps repeating a failing read.
+     */
     private static final long REST_FACTOR = 9;
 
     private static final long REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
@@ -31,6 +34,8 @@ final class IntegrityCheck {
     private volatile long nextNanos;
 
     /**
+     * Creates the runner of integrity checks.
+     *
      * @param check verifies the database, and throws if it is corrupt
      * @param failed receives the exception of a failed check
      */
@@ -48,7 +53,11 @@ final class IntegrityCheck {
         this.nextNanos = nanoClock.getAsLong();
     }
 
-    /** Starts a check, unless one is running or has just passed. Does not block. */
+    /**
+     * Starts an integrity check of the database, unless one is running or finished recently. Does not block.
+     *
+     * @param reason the read's exception that prompted the check
+     */
     void start(RuntimeException reason) {
         if (nanoClock.getAsLong() - nextNanos < 0 || !running.compareAndSet(false, true)) {
             log.debug("{}: a read failed", name, reason);

@@ -22,7 +22,7 @@ final class LeaderRetries {
 
     private final long timeoutNanos;
     private final LongSupplier nanoClock;
-    /** The pending calls, oldest first, so that the retry order is deterministic and independent of identity hashes. */
+    /** The pending calls by sequence number, so that they are retried oldest first and in a deterministic order. */
     private final ConcurrentSkipListMap<Long, Call<?>> open = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastNumber = new AtomicLong();
@@ -41,7 +41,11 @@ final class LeaderRetries {
         return call(attempt, LEADER_UNAVAILABLE);
     }
 
-    /** Runs {@code attempt}, retrying until the deadline after errors whose kind is in {@code passing}. */
+    /**
+     * Runs {@code attempt}, and retries it until the timeout if it fails with a retryable error.
+     *
+     * @param passing the kinds of error that are retryable
+     */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt, Set<Kind> passing) {
         Call<T> call = new Call<>(lastNumber.incrementAndGet(), attempt, passing, nanoClock.getAsLong() + timeoutNanos);
         if (stopped == null) {
@@ -130,7 +134,7 @@ final class LeaderRetries {
         }
     }
 
-    /** Returns a "not leader" error, which causes a retry if an attempt fails with it. */
+    /** Returns a "not leader" error. An attempt fails with this error to make {@link #call} retry it. */
     static ReplicationException notLeader() {
         return new ReplicationException(ReplicationException.Kind.NOT_LEADER, "the contacted member is not the leader");
     }

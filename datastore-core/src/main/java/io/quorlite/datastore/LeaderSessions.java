@@ -27,7 +27,9 @@ final class LeaderSessions implements AutoCloseable {
     private final Map<Long, HostedClient> members = new ConcurrentHashMap<>();
 
     /**
-     * @param databases looks up this member's databases by the id that {@link Databases#session} sends
+     * Creates the host of forwarded SQL sessions.
+     *
+     * @param databases looks up this member's databases by the database id that a follower sends
      */
     LeaderSessions(Replication replication, SessionHost.Databases databases) {
         this.replication = replication;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeaderSqlTransport implements SqlTransport {
     /**
-     * Larger than the transaction size limit, and than the largest message that the client port accepts from a remote
-     * client.
+     * The size limit of an SQL message forwarded to the leader. It exceeds both the size limit of an SQL transaction
+     * and the largest message that a member accepts from a remote client.
      */
     private static final int MESSAGE_BYTES_MAX = 10 << 20;
 
@@ -69,7 +69,10 @@ final class LeaderSqlTransport implements SqlTransport {
         return isStopped() ? 0 : timeoutMillis;
     }
 
-    /** Returns half the request timeout, so that the leader responds before the RPC times out. */
+    /**
+     * Returns how long the leader may delay its reply while a statement is still running: half the request timeout, so
+     * that the reply arrives before the RPC times out.
+     */
     @Override
     public int waitMillis() {
         return timeoutMillis / 2;

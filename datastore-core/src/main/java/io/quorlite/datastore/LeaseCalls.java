@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Handles lease renewals and queries, forwarding those that need a lease's deadline to the leader. Authorization
- * depends on the keys attached to the lease and is checked locally, after a read barrier unless the caller is root.
- * Thread-safe; does not block.
+ * Handles clients' lease renewals and queries. Only the leader tracks when leases expire, so renewals and TTL queries
+ * are forwarded to it. The caller's permissions on the lease's keys are checked on this member, after a linearizable
+ * read unless the caller is root. Thread-safe; does not block.
  */
 final class LeaseCalls {
     private final Replication replication;
@@ -58,8 +58,8 @@ final class LeaseCalls {
     }
 
     /**
-     * Returns a lease's status. Only the TTL comes from the leader; the keys are read locally, as they may not fit in a
-     * response.
+     * Returns a lease's status. The TTL comes from the leader. The attached keys, if requested, are read on this
+     * member, because they may not fit in the leader's response.
      */
     CompletableFuture<LeaseStatus> timeToLive(long leaseId, boolean keys, Caller caller) {
         if (!keys) {
@@ -83,7 +83,7 @@ final class LeaseCalls {
                 answer -> LeaseRequest.decodeStatus(leaseId, answer));
     }
 
-    /** Returns the sorted ids of all leases, read locally after a read barrier. */
+    /** Returns the sorted ids of all leases, read linearizably on this member. */
     CompletableFuture<List<Long>> all(Caller caller) {
         return ExceptionMapper.translated(barriers.pass().thenApply(passed -> {
             LeaseTable leases = table.get();

@@ -40,7 +40,10 @@ final class LeaseKeeper {
     private final LongSupplier nanoClock;
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
-    /** The pending revocations of leases that a renewal found expired, by lease id. */
+    /**
+     * By lease id, the futures on which renewals of an already expired lease wait until that lease's revocation is
+     * applied.
+     */
     private final Map<Long, CompletableFuture<Void>> pendingRevocations = new ConcurrentHashMap<>();
 
     private final LongAdder renewed = new LongAdder();
@@ -77,7 +80,7 @@ final class LeaseKeeper {
         pendingRevocations.keySet().forEach(this::ended); // waiting renewals retry at the new leader
     }
 
-    /** Discards the deadlines because the database is about to be replaced. */
+    /** Discards the expiry times of all leases, because the database is about to be replaced by a backup. */
     void pause() {
         deadlines.demote();
     }
@@ -90,18 +93,21 @@ final class LeaseKeeper {
         }
     }
 
-    /** Starts the deadline of a lease whose grant was applied and committed. */
+    /** Starts the expiry countdown of a lease after its grant was applied. */
     void granted(Lease lease) {
         deadlines.granted(lease, nowMillis());
     }
 
-    /** Drops the deadline of a lease whose revocation was applied and committed. */
+    /** Stops tracking a lease's expiry after its revocation was applied. */
     void revoked(long leaseId) {
         deadlines.revoked(leaseId);
         ended(leaseId);
     }
 
-    /** Proposes the revocations and checkpoints that are due. Call it every {@link #TICK_MILLIS}. */
+    /**
+     * Proposes the revocation of expired leases, and the checkpoints of remaining TTLs that are due. Does nothing
+     * unless this member is the leader. Call it every {@link #TICK_MILLIS}.
+     */
     void tick() {
         long leading = term;
         if (leading == 0 || !leadsIn(leading)) {
@@ -118,7 +124,7 @@ final class LeaseKeeper {
         }
         List<Lease> due = deadlines.dueCheckpoints(nowMillis(), CHECKPOINTS_PER_TICK_MAX);
         if (!due.isEmpty()) {
-            // This proposal is never retried, so no later proposal can precede it in the log.
+            // proposeInTerm never resends, so this checkpoint cannot end up in the log after a newer one.
             proposer.proposeInTerm(
                     new Command.LeaseCheckpoint(due.stream()
                             .map(lease -> new Command.LeaseCheckpoint.Remaining(lease.id(), lease.remainingSeconds()))
@@ -128,7 +134,10 @@ final class LeaseKeeper {
         }
     }
 
-    /** Handles a member's lease request. Responds "not leading" if this member cannot confirm its leadership. */
+    /**
+     * Handles a lease renewal or TTL query that a member sent to the leader, and completes with the encoded response.
+     * The response is "not the leader" if this member cannot confirm its leadership.
+     */
     CompletableFuture<byte[]> answer(LeaseRequest question) {
         long leading = term;
         return withConfirmedLeadership(leading, () -> answerLeading(question, leading))
@@ -136,9 +145,12 @@ final class LeaseKeeper {
     }
 
     /**
-     * Runs {@code then} after confirming that this member is still the leader in term {@code leading}: it passes a read
-     * barrier and then checks the term again. A real leader confirms the barrier with a quorum. A deposed leader gets
-     * the read index from the new leader, and learns that its term has ended before it has applied that index.
+     * Runs {@code then} if this member is still the leader in term {@code leading}, and otherwise responds "not the
+     * leader".
+     *
+     * <p>It obtains a Raft read index, waits until that index is applied, and checks the term again. A current leader
+     * gets the index only after a quorum confirms its leadership. A deposed leader gets the index from its successor,
+     * and sees the newer term before it has applied the index.
      */
     private CompletableFuture<byte[]> withConfirmedLeadership(long leading, Supplier<CompletableFuture<byte[]>> then) {
         if (leading == 0 || !leadsIn(leading)) {
@@ -162,8 +174,8 @@ final class LeaseKeeper {
         if (ttlSeconds != LeaseDeadlines.CHECKPOINTED) {
             return renewal(leaseId, ttlSeconds);
         }
-        // Reset the checkpoint before renewing, or the next leader would start from a stale remaining TTL. The reset
-        // takes time, so confirm leadership again afterwards.
+        // The log holds a checkpoint of this lease's remaining TTL. Clear it before renewing, or the next leader would
+        // start from that stale value. Clearing takes time, so confirm leadership again afterwards.
         var whole = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
         return proposer.propose(new Command.LeaseCheckpoint(List.of(whole)))
                 .thenCompose(reset -> withConfirmedLeadership(

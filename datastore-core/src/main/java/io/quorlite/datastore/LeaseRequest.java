@@ -22,7 +22,10 @@ record LeaseRequest(Kind kind, long leaseId) {
     enum Kind {
         RENEW,
         TIME_TO_LIVE,
-        /** Sent only by members of earlier versions. May fail if the keys do not fit in a response. */
+        /**
+         * A query for a lease's TTL and its attached keys, which only members of earlier releases send. It may fail if
+         * the keys do not fit in the response.
+         */
         TIME_TO_LIVE_WITH_KEYS
     }
 
@@ -35,6 +38,8 @@ record LeaseRequest(Kind kind, long leaseId) {
     }
 
     /**
+     * Decodes a request from its wire format.
+     *
      * @throws IllegalArgumentException if the request is malformed or from an unknown version
      */
     static LeaseRequest decode(byte[] question) {
@@ -46,8 +51,8 @@ record LeaseRequest(Kind kind, long leaseId) {
     }
 
     /**
-     * Returns the response that asks for a retry: this member is not the leader, cannot confirm it, or cannot respond
-     * right now.
+     * Returns the encoded response that makes the requester retry, because this member is not the leader, cannot
+     * confirm its leadership, or cannot handle the request yet.
      */
     static byte[] notLeader() {
         return new byte[] {NOT_LEADING};

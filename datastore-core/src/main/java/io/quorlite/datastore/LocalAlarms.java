@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The alarms that this member derives from its own current state. Each clears when its cause does. Thread-safe. */
+/**
+ * Computes this member's NOSPACE and CORRUPT alarms from its current quotas, disk space and data integrity. Each alarm
+ * clears automatically when its cause is gone. Thread-safe.
+ */
 record LocalAlarms(
         StoreState state,
         Quota quota,
@@ -17,7 +20,10 @@ record LocalAlarms(
         FullDisks fullDisks,
         CorruptRows damagedRows,
         NodeFailure failure) {
-    /** The alarm text while this member waits for the leader's snapshot. */
+    /**
+     * The alarm text while this member's database is corrupt or diverged and is waiting to be replaced by the leader's
+     * snapshot.
+     */
     private static final String REBUILDING = Type.CORRUPT + " rebuilding";
 
     /**

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The components through which a member uses the Raft log: proposals, read barriers and the applied index.
+ * The components through which a member uses the Raft log: proposals, linearizable reads and the applied index.
  *
  * @param attempts retries read-only calls that need the leader
- * @param recent the Raft status, at most one tick old; querying it for every request would be too expensive
+ * @param recent the cached Raft status, at most 100 ms old; querying it for every request would be too expensive
  */
 record LogParts(
         Replication replication,
@@ -30,7 +30,10 @@ record LogParts(
     }
 
     /**
-     * @param origin the origin id of this process's proposals; see {@link Proposer}
+     * Creates the components on top of {@code replication}.
+     *
+     * @param position supplies the database's applied index and term
+     * @param origin a random id of this process run, which identifies its proposals in the log
      */
     static LogParts over(
             Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {

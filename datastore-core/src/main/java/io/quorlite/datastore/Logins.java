@@ -60,8 +60,9 @@ public final class Logins {
         return ExceptionMapper.translated(
                 understood
                         ? propose(user, revision)
-                        // This fails unless this member was lagging. Check first, because a login entry would stop
-                        // version 0.1 members.
+                        // Authentication looks disabled here, so the linearizable credentials lookup fails unless this
+                        // member was lagging. Do the lookup first, because a login entry in the log would stop members
+                        // of release 0.1.
                         : credentials(user).thenCompose(known -> propose(user, revision)));
     }
 
@@ -105,8 +106,8 @@ public final class Logins {
     }
 
     /**
-     * Completes when this member has applied the users and roles up to auth revision {@code revision}. If the cluster
-     * has not reached that revision, completes after a read barrier.
+     * Completes when this member has applied the changes to users and roles up to auth revision {@code revision}. If
+     * the cluster has not reached that revision, completes after this member has applied all acknowledged changes.
      */
     public CompletableFuture<Void> reach(long revision) {
         return auth.get().revision() >= revision

@@ -18,8 +18,11 @@ final class MemberCloser {
     private @Nullable Thread thread; // guarded by this
 
     /**
-     * @param onClosed the callback to run after {@code work} has finished and before {@link #run} returns; may run more
-     *     than once, on any thread
+     * Creates the closer without starting its thread.
+     *
+     * @param work closes the member's components
+     * @param onClosed runs after {@code work} has finished and before {@link #run} returns; may run more than once, on
+     *     any thread
      */
     MemberCloser(String name, Runnable work, Runnable onClosed) {
         this.name = name;

@@ -129,7 +129,8 @@ final class MemberNode implements AutoCloseable {
                 replication,
                 records,
                 version,
-                () -> directory.isFounding() && !state.isCorrupt(), // a corrupt member cannot read the records
+                // a corrupt member cannot read whether the cluster version is already recorded
+                () -> directory.isFounding() && !state.isCorrupt(),
                 release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
                 surroundings.random(),
                 nanoClock);
@@ -225,7 +226,7 @@ final class MemberNode implements AutoCloseable {
                 new ApplyMetrics(operations),
                 integrity,
                 sql,
-                failure::stop); // replication has ended by then, so a rebuild is impossible
+                failure::stop); // stop without a repair: after a fatal replication error, no snapshot can be fetched
     }
 
     private void start() throws IOException {
@@ -254,8 +255,8 @@ final class MemberNode implements AutoCloseable {
         progress.every(config.watchProgressInterval());
         PeriodicFlush saves = new PeriodicFlush(state, threads.maintenance(), failure);
         PeriodicMemberTasks.begin(this, sql, tokens, saves, threads.timer(), failure);
-        sweep.wake(); // resume work left by the previous run
-        backups.formerData().convertInBackground(); // likewise
+        sweep.wake(); // resume deleting compacted rows if the previous run did not finish
+        backups.formerData().convertInBackground(); // resume saving the data that a restore replaced as a backup
         log.info(
                 "{} started member={} cluster={} appliedIndex={} revision={}",
                 config.name(),
@@ -265,12 +266,16 @@ final class MemberNode implements AutoCloseable {
                 state.revision());
     }
 
-    /** Returns the cluster version to assume while this member has no record of the version. */
+    /**
+     * Returns the cluster version to assume until this member can read the version from the replicated cluster
+     * metadata.
+     */
     private static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
         if (foundsClusterAlone) {
             return Release.THIS;
         }
-        // A member opens with a corrupt database only in a directory of format 2, which proves only version 0.2.
+        // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
+        // version of at least 0.2.
         return corrupt ? new Release(0, 2) : Release.FIRST;
     }
 
@@ -292,8 +297,8 @@ final class MemberNode implements AutoCloseable {
     }
 
     /**
-     * Closes replication, because a member that cannot apply must not lead. Asynchronous, as the failed thread may be a
-     * Raft thread.
+     * Takes a failed member out of the Raft group's work by closing replication, so that it cannot remain the leader.
+     * Runs asynchronously, because the calling thread may be one of the Raft library's.
      */
     private void leaveGroup() {
         try {
@@ -441,7 +446,7 @@ final class MemberNode implements AutoCloseable {
         step(failures, sql.rebuild()::close);
         step(failures, integrity::close);
         step(failures, logParts.replication()::close); // transfers leadership, applies what it can
-        boolean written = !failures.isEmpty(); // if so, the Raft log may still be writing
+        boolean written = !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
         step(failures, () -> endWatches(written));
         step(failures, sql.leaderSessions()::close);

@@ -40,7 +40,9 @@ public final class MemberOrders {
     private final Supplier<CompletableFuture<Void>> terminated;
 
     /**
-     * @param attempts the retrier, whose timeout must be {@link GroupMembers#TIMEOUT}
+     * Creates the API for membership change requests.
+     *
+     * @param attempts retries requests to the leader; its timeout must be {@link GroupMembers#TIMEOUT}
      * @param networked whether other members can reach this member
      * @param secured whether members use TLS
      * @param terminated supplies the future of {@link Datastore#terminated}
@@ -73,8 +75,9 @@ public final class MemberOrders {
     }
 
     /**
-     * Filters out members that have already joined, even if removed since. The leader deletes them from the list a
-     * little later.
+     * Returns the members that were added but have not joined the Raft group yet. The stored list {@code known} may
+     * still contain members that have joined, because the leader updates it with a delay; those are skipped, even if
+     * they were removed since.
      */
     private Stream<ExpectedMember> awaited(ExpectedMembers.Known known) {
         Set<Long> came = Stream.concat(replication.members().stream(), replication.formerMembers().stream())
@@ -152,7 +155,7 @@ public final class MemberOrders {
     // ---- expected (not yet joined) members, which any member may change
 
     /**
-     * Runs {@code change} on an up-to-date list of expected members.
+     * Runs {@code change} on the linearizably read list of members that were added but have not joined yet.
      *
      * @param change completes with null if the list was modified concurrently, which causes a retry
      */
@@ -212,9 +215,11 @@ public final class MemberOrders {
     }
 
     /**
-     * Determines the final outcome. If the change may have started, the response to a retry of a completed change
-     * counts as success, and so does this member stopping because it was removed. Other errors then mean an unknown
-     * outcome.
+     * Determines the final outcome of a membership change from the leader's last response or error.
+     *
+     * <p>If an earlier attempt may have started the change ({@code begun}), two more cases count as success: the leader
+     * reports that the change is already made, or this member stops because the change removed it. Any other error then
+     * means an unknown outcome.
      */
     private CompletableFuture<MemberOutcome> outcome(
             MembershipRequest order, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {

@@ -26,15 +26,18 @@ final class MemberSession implements Session {
     private volatile @Nullable Session remote;
     private @Nullable Session lastWriter; // the session that ran the last write
     /**
-     * Whether the session has written through another member. The local replica may then lack those writes, and a new
-     * leader may lack data that the session read locally.
+     * Whether this session has forwarded a write to the leader. If so, later requests need extra synchronization to
+     * read their own writes: the local replica may lack that write, and a new leader may lag behind data that the
+     * session read locally.
      */
     private boolean wroteRemotely;
 
     private volatile boolean closed;
 
     /**
-     * @param local the local session
+     * Creates a session that routes each call to the local database or to the leader.
+     *
+     * @param local the session on this member's replica
      * @param leaders creates a session on the current leader, which connects on first use
      * @param leading whether this member is the leader
      * @param databaseClosed whether this member has closed the database, which is permanent
@@ -89,7 +92,8 @@ final class MemberSession implements Session {
     }
 
     /**
-     * Returns whether the request queries the last rowid or change count, which only the session that wrote last knows.
+     * Returns whether the request queries the last inserted rowid or the count of changed rows. Such a query must run
+     * where the last write ran, locally or on the leader.
      */
     private static boolean readsSessionState(Request request) {
         return SqlText.split(request.sql()).stream().anyMatch(text -> text.asksForRowid() || text.asksForChanges());
@@ -106,7 +110,8 @@ final class MemberSession implements Session {
         return wroteRemotely ? transaction.elsewhere() : transaction;
     }
 
-    // Both sessions number their cursors independently, so the leader's cursor ids are negated here.
+    // The local session and the leader's session number their cursors independently. To keep the ids distinct, the
+    // leader's are negated.
 
     private Results mapCursors(Session place, Results results) {
         return place == local

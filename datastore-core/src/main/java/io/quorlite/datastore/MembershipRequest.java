@@ -29,7 +29,7 @@ record MembershipRequest(Verb verb, long number, long memberId, String address) 
         MOVE
     }
 
-    /** Creates a request with a new random number and no address. */
+    /** Creates a request with a new random request id ({@code number}) and no peer address. */
     static MembershipRequest of(Verb verb, long memberId) {
         return of(verb, memberId, "");
     }
@@ -59,7 +59,9 @@ record MembershipRequest(Verb verb, long number, long memberId, String address) 
     }
 
     /**
-     * @throws IllegalArgumentException if this version does not know the request's verb
+     * Decodes a request from its wire format.
+     *
+     * @throws IllegalArgumentException if this release does not know the request's type of change
      */
     static MembershipRequest decode(byte[] order) {
         if (order[1] < 0 || order[1] >= Verb.values().length) {

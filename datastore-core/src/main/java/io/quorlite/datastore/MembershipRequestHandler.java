@@ -18,25 +18,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's side of {@link MemberOrders}. Executes each membership change request once, however often it is retried.
- * Thread-safe; no method blocks.
+ * Executes, on the leader, the requests to remove a member, promote it or change its address that members send through
+ * {@link MemberOrders}. Each request runs once, however often it is retried. Thread-safe; no method blocks.
  */
 final class MembershipRequestHandler {
     /**
-     * How long a removal waits for voters to prove reachable before it is rejected. Shorter than an etcd client's 5 s
-     * timeout.
+     * How long the leader waits for enough voters to respond before it rejects a member's removal as unsafe for the
+     * quorum. Shorter than an etcd client's 5 s timeout.
      */
     static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The maximum age of a response that still proves a voter reachable, however long the check has been running. */
+    /**
+     * The maximum age of a voter's last response for that voter to count as reachable when the leader checks whether a
+     * removal keeps the quorum.
+     */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     /** The fraction of the leader's committed log that a learner needs for promotion; the same as in etcd. */
     private static final double READY_SHARE = 0.9;
 
     /**
-     * The limit on remembered requests whose outcome has not been fetched. An evicted request is executed again if it
-     * is retried.
+     * The limit on requests that the leader remembers to deduplicate retries. At the limit, finished requests are
+     * evicted, and a retry of an evicted request is executed again.
      */
     private static final int REMEMBERED_MAX = 100;
 
@@ -56,7 +59,7 @@ final class MembershipRequestHandler {
         this.nanoClock = nanoClock;
     }
 
-    /** Retries pending quorum checks. Call it periodically. */
+    /** Retries the pending checks of whether a member's removal would keep the quorum. Call it periodically. */
     void tick() {
         quorumChecks.tick();
     }
@@ -80,7 +83,10 @@ final class MembershipRequestHandler {
         return answer;
     }
 
-    /** Starts the change. Any failure other than a definite rejection becomes a "retry" response. */
+    /**
+     * Starts a membership change, and completes with the encoded response. Any failure other than a definite rejection
+     * yields a response that makes the requester retry.
+     */
     private CompletableFuture<byte[]> begin(MembershipRequest order) {
         return execute(order)
                 .thenApply(MembershipRequest::answer)
@@ -128,8 +134,9 @@ final class MembershipRequestHandler {
     }
 
     /**
-     * Completes with whether the action keeps the quorum. Polls for a while, because a voter that just stopped may have
-     * responded recently.
+     * Completes with whether the cluster would keep its quorum after {@code action} is applied to the member. Polls for
+     * up to {@link #QUORUM_CHECK_TIMEOUT} and counts only responses received after the call, because an older response
+     * may be from a voter that has since stopped.
      */
     private CompletableFuture<Boolean> allowed(Action action, long memberId) {
         long askedNanos = nanoClock.getAsLong();

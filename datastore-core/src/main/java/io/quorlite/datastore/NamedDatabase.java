@@ -19,6 +19,9 @@ final class NamedDatabase implements SessionSource {
     private final boolean create;
 
     /**
+     * Creates a source of sessions for the SQL database {@code name}.
+     *
+     * @param node this member's name
      * @param create whether the first session creates the database if it does not exist
      */
     NamedDatabase(Databases databases, String node, String name, boolean create) {

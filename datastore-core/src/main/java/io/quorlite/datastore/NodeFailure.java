@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a member's first fatal error and stops its components, because a stopped replica is safe and a wrong one is
- * not. Thread-safe; the components are stopped on the thread that reports the error.
+ * Records a member's first fatal error and stops its components, so that the member cannot serve or replicate
+ * wrong data. Thread-safe; the components are stopped on the thread that reports the error.
  */
 final class NodeFailure implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(NodeFailure.class);
@@ -35,6 +35,9 @@ final class NodeFailure implements Consumer<Throwable> {
     private volatile Predicate<CorruptDatabaseException> repairHandler = damage -> false;
 
     /**
+     * Creates the fatal-error handler of a member.
+     *
+     * @param name the member's name, for log messages
      * @param directory the member's data directory
      */
     NodeFailure(String name, Path directory) {

@@ -18,18 +18,25 @@ import java.util.concurrent.atomic.AtomicInteger;
  * not delay fast work.
  */
 final class NodeThreads implements AutoCloseable {
-    /** The limit on queued reads, above which reads are rejected. Applies to short and long reads separately. */
+    /**
+     * The limit on queued reads, above which reads are rejected. Applies separately to the pool for short reads and to
+     * the pool for reads of many keys.
+     */
     static final int WAITING_READS_MAX = 10_000;
 
-    /** The limit on queued hash computations, above which they are rejected. */
+    /** The limit on queued requests to hash the key history, above which they are rejected. */
     static final int WAITING_HASHES_MAX = 16;
 
     /**
-     * The limit on queued conversions of pre-restore data to backups. Rejected conversions run after the next start.
+     * The limit on queued tasks that save the data replaced by an online restore as a backup file. A rejected task runs
+     * after the member's next start.
      */
     private static final int WAITING_FORMER_MAX = 16;
 
-    /** The number of SQL databases that can work concurrently. It is high because one statement may take 30 seconds. */
+    /**
+     * The maximum number of threads for SQL databases' background work, such as applying log entries. It is high
+     * because one statement may occupy a thread for 30 seconds.
+     */
     private static final int SQL_THREADS_MAX = 64;
 
     /** The limit on queued SQL tasks: more than two for each possible database. */
@@ -83,8 +90,9 @@ final class NodeThreads implements AutoCloseable {
     }
 
     /**
-     * Returns the number of read connections needed so that no thread waits for one: one for each read, list and watch
-     * thread, and one for the apply thread, which looks up previous versions. A hash computation opens its own.
+     * Returns the number of SQLite read connections needed so that no thread waits for one: one for each thread of the
+     * pools for short reads, long reads and watch catch-up, and one for the apply thread, which looks up previous
+     * values of keys. Hashing the history opens its own connection.
      */
     static int connections(int readThreads) {
         return 2 * readThreads + WatchLimits.DEFAULT.catchUpRoundsMax() + 1;
@@ -103,13 +111,14 @@ final class NodeThreads implements AutoCloseable {
         return lists;
     }
 
-    /** Returns the single-threaded pool for hashing the whole history. Its queue is bounded. */
+    /** Returns the single-threaded pool for hashing the whole key history. Its queue is bounded. */
     ExecutorService hashes() {
         return hashes;
     }
 
     /**
-     * Returns the pool that converts pre-restore data to a backup. That can take minutes, and resumes after a restart.
+     * Returns the pool that saves the data replaced by an online restore as a backup file. That can take minutes, and
+     * resumes after a restart.
      */
     ExecutorService formerData() {
         return formerData;
@@ -121,8 +130,8 @@ final class NodeThreads implements AutoCloseable {
     }
 
     /**
-     * Returns the pool for watches that catch up on history. It never rejects a task; the hub limits how many it
-     * submits.
+     * Returns the pool on which lagging watches read past events from the database. It never rejects a task; the
+     * {@code WatchHub}, which dispatches watch events, limits how many tasks it submits.
      */
     ExecutorService watches() {
         return watches;

@@ -7,10 +7,13 @@ import io.quorlite.statemachine.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the memory that an outcome holds. Pure. */
+/**
+ * Estimates the heap that the outcome of an applied command occupies, in its watch events and its results. Does no I/O.
+ */
 final class OutcomeSize {
     /**
-     * The overhead in bytes of one key version, with its event and list slots, excluding the key and value themselves.
+     * The heap overhead in bytes of one key-value version in a result or watch event: the objects and list entries,
+     * excluding the bytes of the key and value.
      */
     private static final int VERSION_BYTES = 200;
 

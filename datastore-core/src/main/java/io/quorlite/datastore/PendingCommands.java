@@ -12,19 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposed commands that have no result yet, and the queue of those not yet sent. Guarded by the proposer's lock.
+ * The commands that a {@link Proposer} has accepted and that have no result yet, including the queue of those not yet
+ * sent to the Raft log. Guarded by the proposer's lock.
  */
 final class PendingCommands {
     /** The in-flight log entry that carries a command. */
     interface InFlightEntry {
-        /** Called when one of the entry's commands is completed. */
+        /** Called when one of this log entry's commands has its result or has failed. */
         void answered();
     }
 
     /** A command whose caller is waiting for the result. */
     static final class Pending {
         final Proposal proposal;
-        final boolean resendable; // whether it may be resent
+        final boolean resendable; // whether it may be sent again if no leader accepted its entry
         final int bytes;
         final int operations;
         final long deadlineNanos;
@@ -61,14 +62,16 @@ final class PendingCommands {
         queue(command);
     }
 
-    /** Queues a new or rejected command for sending. */
+    /**
+     * Queues a command for sending to the Raft log: either a new command, or one whose log entry no leader accepted.
+     */
     void queue(Pending command) {
         command.entry = null;
         waiting.put(command.sequence(), command);
         waitingBytes += command.bytes;
     }
 
-    /** Dequeues commands in order, as many as fit within the limits but at least one. */
+    /** Dequeues the commands for one log entry, in order: as many as fit within the limits, but at least one. */
     List<Pending> gather(int operationsMax, int bytesMax) {
         List<Pending> gathered = new ArrayList<>();
         long bytes = 0;

@@ -8,17 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes applied changes to the database file once per second. In between, a small write exists only in the Raft log
- * and is replayed after a crash. Pages that several small writes share are thus written once. Large writes are flushed
- * without this delay.
+ * Commits applied changes to the SQLite database file once per second, so that a page that several small writes modify
+ * is written only once. Until then, a small write is durable only in the Raft log and is replayed after a crash. Large
+ * writes are flushed without this delay.
  *
- * <p>If the leader's disk is slower than its followers', a write may briefly exist only in their logs. The leader does
- * not flush earlier for that reason, because every write would then wait for the slow disk.
+ * <p>If the leader's disk is slower than its followers', an acknowledged write may briefly be on disk only in the
+ * followers' Raft logs. The leader does not flush earlier to cover that case, because every write would then wait for
+ * the slow disk.
  */
 final class PeriodicFlush {
     /**
-     * The flush interval. At 20 writes per second it cuts database I/O to an eighth; a longer interval saves little
-     * more.
+     * The interval between flushes to the database file. At 20 writes per second, it cuts database I/O to an eighth of
+     * flushing each write; a longer interval saves little more.
      */
     static final long TICK_MILLIS = 1_000;
 

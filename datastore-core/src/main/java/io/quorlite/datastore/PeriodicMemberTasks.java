@@ -8,10 +8,15 @@ import java.util.function.Consumer;
 
 /** Schedules a running member's periodic tasks. They run on the timer thread. */
 final class PeriodicMemberTasks {
-    /** The interval between deadline checks, and thus the most by which a timeout fires late. */
+    /**
+     * The interval between checks for requests that have timed out, and thus the most by which a timeout fires late.
+     */
     private static final long TICK_MILLIS = 100;
 
-    /** The interval at which a member retries announcing its attributes, until the cluster has recorded them. */
+    /**
+     * The interval at which a member retries announcing its attributes, such as its addresses, until the cluster has
+     * recorded them.
+     */
     private static final long ANNOUNCE_MILLIS = 500;
 
     /** The interval between checks of which members' disks are full. */
@@ -20,7 +25,7 @@ final class PeriodicMemberTasks {
     /** The interval at which a member publishes its own alarms to the cluster. */
     private static final long ALARMS_MILLIS = 1_000;
 
-    /** The interval between checks for a stalled restore upload. */
+    /** The interval between checks for an online restore whose backup upload has stalled. */
     private static final long ABANDONED_MILLIS = 1_000;
 
     /** The interval between checks for idle SQL databases whose files can be closed. */
@@ -47,7 +52,8 @@ final class PeriodicMemberTasks {
     /**
      * Starts the periodic tasks.
      *
-     * @param fatal receives any exception from a task: stopping is safer than running without deadline checks
+     * @param fatal receives any exception from a task and stops the member, which is safer than running on with
+     *     requests that never time out
      */
     static void begin(
             MemberNode node,

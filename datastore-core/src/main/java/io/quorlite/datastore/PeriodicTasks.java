@@ -20,7 +20,9 @@ final class PeriodicTasks {
     private long ticks;
 
     /**
-     * @param runner runs a task; it must not throw, or the timer cancels all tasks
+     * Creates an empty schedule.
+     *
+     * @param runner runs each task; it must not throw, or the timer cancels all tasks
      */
     PeriodicTasks(Consumer<Runnable> runner) {
         this.runner = runner;

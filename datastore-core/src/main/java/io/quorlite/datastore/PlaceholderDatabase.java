@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An empty placeholder database that is open while the member's real database is corrupt or diverged. Only the log
- * position is taken from the real one.
+ * The file of an empty database that a member opens at startup if its real database is corrupt or diverged, so that it
+ * can join the Raft group and fetch a snapshot. The member still reports the real database's applied index.
  *
  * @param own the real database's file
  */
@@ -28,11 +28,12 @@ record PlaceholderDatabase(Path own) {
     }
 
     /**
-     * Returns the real database's position, or null if it cannot be determined.
+     * Returns the applied index and revisions stored in the member's real (corrupt or diverged) database, or null if
+     * they cannot be read.
      *
-     * @param outvoted whether the database has diverged but has valid checksums. It can then be opened as a fallback if
-     *     its file cannot be inspected for lack of disk space or hard links
-     * @param damage receives any further error as a suppressed exception
+     * @param outvoted whether the database has diverged but has valid checksums. If so, it is opened normally when
+     *     read-only inspection fails for lack of disk space or hard links
+     * @param damage the corruption error, to which any error of this call is added as a suppressed exception
      */
     @Nullable StorePosition ownPosition(Store.Factory stores, boolean outvoted, CorruptDatabaseException damage) {
         try {

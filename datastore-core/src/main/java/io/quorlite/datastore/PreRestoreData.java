@@ -14,11 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Preserves the data that a restore replaced. The restore keeps the old database file as it is; this class later
- * converts the file to a regular backup. An interrupted conversion resumes after the next start. Thread-safe.
+ * Preserves the data that an online restore replaced, so that the restore can be undone. The restore keeps the old
+ * database file as it is; this class later converts the file to a regular backup. An interrupted conversion resumes
+ * after the next start. Thread-safe.
  */
 final class PreRestoreData {
-    /** The number of backups kept, so that the original data survives two mistaken restores in a row. */
+    /**
+     * The number of backups of replaced data that are kept, so that the original data survives two mistaken restores in
+     * a row.
+     */
     static final int KEPT_MAX = 3;
 
     private static final Logger log = LoggerFactory.getLogger(PreRestoreData.class);
@@ -28,7 +32,10 @@ final class PreRestoreData {
     private final Executor executor;
 
     /**
-     * @param executor runs the slow conversions
+     * Creates the converter of database files that a restore replaced.
+     *
+     * @param database the path of the member's current database
+     * @param executor runs the slow conversions to backup files
      */
     PreRestoreData(Path database, BackupCalls backups, Executor executor) {
         this.database = database;
@@ -36,7 +43,7 @@ final class PreRestoreData {
         this.executor = executor;
     }
 
-    /** Starts converting any replaced databases to backups, in the background. */
+    /** Starts converting the database files that online restores have replaced into backup files, in the background. */
     void convertInBackground() {
         try {
             if (!ReplacedDatabases.of(database).isEmpty()) {
@@ -51,7 +58,7 @@ final class PreRestoreData {
 
     private void convert() {
         try {
-            removeOldest(ReplacedDatabases.of(database)); // these pile up if conversions keep failing
+            removeOldest(ReplacedDatabases.of(database)); // replaced database files pile up if conversions keep failing
             for (Path former : ReplacedDatabases.of(database)) {
                 convert(former);
             }

@@ -38,8 +38,9 @@ final class Proposer {
     static final int ENTRY_BYTES_MAX = 1 << 20;
 
     /**
-     * The limit on entries in flight: enough to keep the replication pipeline busy, yet few enough that entries grow
-     * under load. A limit of 4 is too low on a slow disk: commands that arrive during one sync then miss the next one.
+     * The limit on proposed log entries that are not yet applied: enough to keep the replication pipeline busy, yet few
+     * enough that commands are batched under load. A limit of 4 is too low on a slow disk: commands that arrive during
+     * one fsync then miss the next one.
      */
     static final int IN_FLIGHT_MAX = 16;
 
@@ -53,8 +54,9 @@ final class Proposer {
             Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));
 
     /**
-     * Client commands are rejected once the head of the queue has waited for the timeout divided by this number. A new
-     * command would wait as long, still be in flight at its deadline, and so have an unknown outcome.
+     * Sets the overload threshold: new client commands are rejected if the oldest queued command has waited longer than
+     * the request timeout divided by this number. A new command would probably wait as long, time out while being
+     * replicated, and so have an unknown outcome.
      */
     private static final int WAIT_DIVISOR = 2;
 
@@ -74,12 +76,15 @@ final class Proposer {
     private boolean sending;
     private final List<Runnable> deferredCompletions = new ArrayList<>(); // completions deferred to the next expire()
     private long failed; // commands that failed
-    private @Nullable DatastoreException refused; // if set, new commands fail with it; precedes stopped
+    // if set, new commands fail with it; set during shutdown, before the field stopped
+    private @Nullable DatastoreException refused;
     private @Nullable DatastoreException stopped;
 
     /**
-     * @param origin a random id for this process run, so that commands of an earlier run are not mistaken for this
-     *     run's
+     * Creates a proposer.
+     *
+     * @param origin a random id of this process run, so that logged commands from before a restart are not mistaken for
+     *     pending ones
      */
     Proposer(Replication replication, long origin, long timeoutNanos, LongSupplier nanoClock) {
         this.replication = replication;
@@ -105,9 +110,8 @@ final class Proposer {
     }
 
     /**
-     * Proposes a decision that this member made as the leader of {@code term}. The command is never resent, and is a
-     * no-op if it ends up in an entry of another term. For example, one leader's lease deadlines do not hold under its
-     * successor.
+     * Proposes a command that is valid only while this member leads in {@code term}, such as the revocation of an
+     * expired lease. The command is never resent, and is a no-op if it is committed in an entry of another term.
      */
     CompletableFuture<Outcome> proposeInTerm(Command command, long term) {
         return propose(new Command.InTerm(term, command), false, true);
@@ -172,9 +176,9 @@ final class Proposer {
     }
 
     /**
-     * Fails all sent commands with an unknown outcome, because a snapshot is replacing log entries and may contain
-     * those commands. The futures are completed later, by {@link #expire}: a callback may close the store, which would
-     * deadlock the thread that installs the snapshot.
+     * Fails all commands already sent to the Raft log with an unknown outcome, because this member is installing a
+     * snapshot and will not apply their entries individually. The futures are completed later, by {@link #expire}: a
+     * callback may close the store, which would deadlock the thread that installs the snapshot.
      */
     void streamInterrupted() {
         synchronized (lock) {
@@ -188,7 +192,7 @@ final class Proposer {
         }
     }
 
-    /** Resumes sending, because a leader is or may be known. */
+    /** Resumes sending queued commands after a period without a leader. Call it when a leader is, or may be, known. */
     void leaderKnown() {
         synchronized (lock) {
             leaderless = false;
@@ -244,7 +248,10 @@ final class Proposer {
         }
     }
 
-    /** Stops permanently. Sent commands fail with an unknown outcome, and all others with {@code reason}. */
+    /**
+     * Stops the proposer permanently. Commands already sent to the Raft log fail with an unknown outcome, and all
+     * others with {@code reason}.
+     */
     void stop(DatastoreException reason) {
         List<Runnable> answers = new ArrayList<>();
         synchronized (lock) {
@@ -286,7 +293,10 @@ final class Proposer {
         return null;
     }
 
-    /** Returns whether the queue is overloaded. Time spent waiting for a leader is not a sign of overload. */
+    /**
+     * Returns whether the oldest queued command has waited more than half of the request timeout. Returns false while
+     * there is no leader, because that wait does not indicate overload.
+     */
     private boolean isBacklogged(long nowNanos) {
         Pending next = pending.firstWaiting();
         return next != null && !leaderless && next.deadlineNanos - nowNanos < timeoutNanos / WAIT_DIVISOR;
@@ -452,7 +462,9 @@ final class Proposer {
         @Override
         public void unknown(ReplicationException reason) {
             synchronized (lock) {
-                releaseSlot(); // its commands keep waiting until they are applied, superseded or timed out
+                // the entry's commands keep waiting until they are applied, an entry of a later term is applied, or
+                // they time out
+                releaseSlot();
             }
             send();
         }

@@ -3,13 +3,13 @@ package io.quorlite.datastore;
 /** A size limit at which a member rejects writes that add data. It can be changed at run time. Thread-safe. */
 final class Quota {
     /**
-     * A rejected write counts as at most the quota divided by this number, so that one huge write cannot keep the alarm
-     * raised.
+     * Caps the size remembered for a rejected write at the quota divided by this number. The quota alarm stays active
+     * until that size would fit, so without the cap one huge write could keep it active forever.
      */
     private static final int WANTED_SHARE = 10;
 
     private volatile long bytes;
-    /** The growth in bytes of the largest rejected write; reset to 0 once that write would fit. */
+    /** The bytes that the largest rejected write would have added; reset to 0 once that write would fit. */
     private volatile long rejectedGrowth;
 
     Quota(long bytes) {
@@ -28,7 +28,10 @@ final class Quota {
         bytes = newBytes;
     }
 
-    /** Returns whether data of {@code inUse} bytes may grow by {@code growth} bytes, and records the write if not. */
+    /**
+     * Returns whether data of {@code inUse} bytes may grow by {@code growth} bytes. If not, remembers the size of the
+     * rejected write for {@link #isExhausted}.
+     */
     boolean admits(long inUse, long growth) {
         if (growth == 0 || inUse + growth < bytes) {
             return true;

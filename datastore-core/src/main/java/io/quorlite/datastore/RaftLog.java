@@ -11,14 +11,17 @@ import io.quorlite.replication.Replication;
 import io.quorlite.sql.SqlDatabases;
 import java.io.IOException;
 
-/** Creates a member's Raft log from its configuration and the identity that it got at its first start. */
+/**
+ * Creates a member's Raft replication from its configuration and from the cluster id, member id and initial members
+ * stored in its data directory.
+ */
 final class RaftLog {
-    /** The bytes allowed in an entry in addition to a request's keys and values. */
+    /** The bytes allowed in a Raft log entry in addition to a request's keys and values. */
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
     /**
-     * A segment is at most the disk size divided by this number. The log has at most a dozen segments while no member
-     * lags.
+     * Limits a Raft log segment file to the disk's size divided by this number. While no member lags, the log has at
+     * most a dozen segments.
      */
     private static final int SEGMENTS_ON_DISK = 64;
 

@@ -28,11 +28,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes reads; linearizable ones first pass a read barrier.
+ * Executes reads of the key-value store. A linearizable read first waits until this member has applied a Raft read
+ * index.
  *
- * <p>A small read whose data is in memory runs on the calling thread. Other short reads run on the read pool, the small
- * ones in batches, and long reads on a separate pool. Each read fixes its revision first and sees a consistent view at
- * that revision. Thread-safe; does not block.
+ * <p>A single-key or count read whose data is in memory runs on the calling thread; otherwise such reads run in batches
+ * on the read pool. Other reads of up to 1,000 keys also run on that pool, and longer ones on a separate pool. Each
+ * read sees a consistent view at one revision. Thread-safe; does not block.
  */
 final class ReadPath {
     /** A read of more keys than this counts as long and runs on the pool for long reads. */
@@ -92,9 +93,9 @@ final class ReadPath {
     }
 
     /**
-     * Returns the caller's permissions. Call it inside an evaluation, after the read's revision is fixed, so that the
-     * permissions are at least as new as the data. Newer permissions are safe, because the caller could also read older
-     * data by revision.
+     * Returns the caller's permissions. Call it after the read's revision is fixed, so that the permissions are at
+     * least as new as the data. Newer permissions are safe, because they would also let the caller read that older
+     * revision explicitly.
      */
     private Rights rights(Caller caller) {
         return state.auth().rights(caller);
@@ -170,8 +171,8 @@ final class ReadPath {
     }
 
     /**
-     * Returns whether the range is a long read. A small limit makes it short only in key order, where the limit stops
-     * the scan.
+     * Returns whether the range may read more than {@link #SHORT_KEYS_MAX} keys. A small limit helps only if the result
+     * is in key order, because any other order requires scanning the whole range.
      */
     private boolean isLong(Op.Range range) {
         boolean limited = range.limit() > 0 && range.limit() <= SHORT_KEYS_MAX && range.isNaturalOrder();
@@ -199,9 +200,9 @@ final class ReadPath {
     }
 
     /**
-     * Runs a small read. It runs inline if it needs neither another member nor the disk, as that is faster than a
-     * thread handoff. A read that must wait for its barrier goes to the pool, because the thread that completes
-     * barriers serves many reads and Raft traffic.
+     * Runs a single-key or count read. It runs on the calling thread if it needs neither another member nor the disk,
+     * which is faster than a thread handoff. A read that must wait for a Raft read index runs on the read pool, so that
+     * it does not delay the Raft thread that delivers the index.
      *
      * @param newestOf the key, if the read is for the latest version of a single key; otherwise null
      */
@@ -223,8 +224,8 @@ final class ReadPath {
     }
 
     /**
-     * Runs {@code read} on a thread of {@code pool}, after a read barrier if {@code level} needs one. The pool is
-     * chosen after the barrier.
+     * Runs {@code read} on a thread of {@code pool}. A linearizable read first waits until this member has applied a
+     * Raft read index, and chooses the pool only after that.
      */
     private <T> CompletableFuture<T> read(ReadLevel level, Supplier<Executor> pool, Supplier<T> read) {
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -37,26 +37,36 @@ final class Rebuild implements AutoCloseable {
     private static final long BAD_COPY_PAUSE_MILLIS = 30_000;
 
     /**
-     * How long a member that diverges again waits for the next snapshot, as a multiple of the last transfer's duration.
-     * Otherwise a bug that causes divergence would keep the other members busy forever.
+     * The minimum delay before a member that has diverged again fetches another snapshot, as a multiple of the last
+     * snapshot transfer's duration. Otherwise a bug that causes divergence would keep the other members busy with
+     * transfers forever.
      */
     private static final long BACKOFF_FACTOR = 9;
 
     private static final long POLL_MILLIS = 200;
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
-    /** The services that are suspended during a rebuild and resumed with the new database. */
+    /**
+     * The member's services, such as watches and lease expiry, that are suspended while a corrupt database is replaced
+     * and then resumed on the new one.
+     */
     interface Service {
-        /** Suspends the services. May be called on any thread; must not block. */
+        /**
+         * Suspends the member's services because its database is corrupt or diverged. May be called on any thread; must
+         * not block.
+         */
         void suspend(DatastoreException reason);
 
-        /** Reports the corruption to the other members. Called on the rebuild thread. */
+        /** Reports this member's corrupt database to the other members as an alarm. Called on the rebuild thread. */
         void report();
 
-        /** Resumes the services on the new database. No entries are applied during this call. */
+        /**
+         * Resumes the member's services after a snapshot has replaced the corrupt database. No log entries are applied
+         * during this call.
+         */
         void resume();
 
-        /** Called after replication has restarted. */
+        /** Called after the corrupt database was replaced and replication has restarted. */
         void resumed();
     }
 
@@ -74,12 +84,15 @@ final class Rebuild implements AutoCloseable {
     private final CompletableFuture<Void> atStart = new CompletableFuture<>(); // completes with the first rebuild
     private final AtomicLong done = new AtomicLong();
     private volatile boolean closed;
-    private String obstacle = ""; // the last reason logged; this and backoffEndNanos are the worker's
+    // the last logged reason for a delay; only the worker thread uses this field and backoffEndNanos
+    private String obstacle = "";
     private long backoffEndNanos = System.nanoTime(); // earliest time to repair another divergence
 
     /**
+     * Creates the component that replaces a corrupt database.
+     *
      * @param possible whether other members exist that can send a snapshot
-     * @param leaderVerdict requests the leader's verdict on its own and this member's data
+     * @param leaderVerdict asks the leader whether its data, and this member's, matches the majority's
      * @param replaced runs after the database was replaced, before any entry is applied to it
      * @param fatal receives errors that must stop the member
      */
@@ -119,10 +132,10 @@ final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * Rebuilds a database that was found corrupt at startup. Blocks until it is replaced, so that no client sees the
-     * empty placeholder.
+     * Replaces a database that was found corrupt at startup with the leader's snapshot. Blocks until then, so that no
+     * client sees the empty database that is open in the meantime.
      *
-     * @throws CorruptDatabaseException if no other member can replace it
+     * @throws CorruptDatabaseException if no other member can send a snapshot
      * @throws IOException if the member was stopped meanwhile; the cause gives the reason
      */
     void await(CorruptDatabaseException damage) throws IOException {
@@ -253,8 +266,9 @@ final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * Returns whether the leader's snapshot can be trusted. With at most two voters an unknown verdict suffices: this
-     * member's data can no longer be compared, so the leader has the only usable replica.
+     * Returns whether the leader's snapshot may replace this member's corrupt database. Normally the leader's data must
+     * match a majority of voters. With at most two voters, it suffices that no difference is known: this member's data
+     * can no longer be compared, so the leader has the only usable replica.
      */
     static boolean isTrusted(HashVerdict leader, long voters) {
         return leader == HashVerdict.SOUND || (leader == HashVerdict.UNKNOWN && voters <= 2);

@@ -35,12 +35,15 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a running cluster. It replicates the backup through the Raft log in chunks, which each member stages next to
- * its data, and then has all members load it at the same log index. Methods block. Thread-safe; one restore runs at a
- * time.
+ * Restores a running cluster from a backup (an online restore). It replicates the backup through the Raft log in
+ * chunks, which each member stores temporarily, and then has all members load it at the same log index. Methods block.
+ * Thread-safe; one restore runs at a time.
  */
 final class RestoreCalls {
-    /** The size of a chunk. Each chunk is one log entry, so other writes can proceed between chunks. */
+    /**
+     * The size of the chunks in which a backup is replicated. Each chunk is one log entry, so other writes can proceed
+     * between chunks.
+     */
     static final int CHUNK_BYTES = 768 << 10;
 
     /** How long members have to confirm that they can load the backup. */
@@ -61,6 +64,8 @@ final class RestoreCalls {
     private final ReentrantLock inProgress = new ReentrantLock();
 
     /**
+     * Creates the online restore API.
+     *
      * @param staging the directory for temporary files
      * @param spaceCheck returns the error if disk space is too low to add the given number of bytes, or else null
      */
@@ -84,7 +89,10 @@ final class RestoreCalls {
         this.spaceCheck = spaceCheck;
     }
 
-    /** Implements {@link Datastore#restoreCluster}. */
+    /**
+     * Replaces the data of all members with the backup {@code file}, and returns the cluster's new revision. See
+     * {@link Datastore#restoreCluster}.
+     */
     long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         if (!inProgress.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another restore is in progress on this member");
@@ -94,8 +102,8 @@ final class RestoreCalls {
             if (!EtcdSnapshot.isEtcdSnapshot(file)) {
                 return restoreBackup(file, options, sent);
             }
-            // Check first: converting the etcd snapshot takes about its size in local disk space, before the regular
-            // check runs.
+            // Check the members' disk space now: converting the etcd snapshot needs about its size on the local disk,
+            // and the regular check runs only after that.
             require(plan(new BackupFacts(0, 1, Files.size(file), StoreFile.SCHEMA), 0), options);
             Files.deleteIfExists(converted);
             var unused = EtcdSnapshot.toBackup(file, converted);
@@ -139,12 +147,16 @@ final class RestoreCalls {
             throw ExceptionMapper.of(e);
         } finally {
             if (!loading) {
-                var unused = proposer.propose(new RestoreStep.Drop(id)); // if this is lost, the leader drops it later
+                // if this proposal is lost, the leader discards the partial upload after a timeout
+                var unused = proposer.propose(new RestoreStep.Drop(id));
             }
         }
     }
 
-    /** Implements {@link Datastore#planRestore}. */
+    /**
+     * Asks all members whether they can load the backup, and returns what a restore would do, without changing any
+     * data. See {@link Datastore#planRestore}.
+     */
     RestorePlan plan(BackupFacts backup, long bump) {
         List<String> silent = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
@@ -254,7 +266,10 @@ final class RestoreCalls {
         }
     }
 
-    /** Rechecks the disk space, which clients may have used up since the members confirmed it. */
+    /**
+     * Throws if the disk has no space for the next chunk of the backup. Clients may have used up the space since the
+     * members confirmed it at the start of the restore.
+     */
     private void requireSpace() {
         DatastoreException refusal = spaceCheck.apply(CHUNK_BYTES);
         if (refusal != null) {

@@ -12,16 +12,16 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes the steps of a restore, retrying each until it is known to be applied. A duplicate step is a no-op. Methods
- * block. Thread-safe.
+ * Proposes the log entries of an online restore (begin, each chunk of the backup, load), and retries each until it is
+ * known to be applied. A duplicate entry is a no-op. Methods block. Thread-safe.
  */
 final class RestoreProposals {
-    /** How long a chunk is retried, for example while there is no leader. */
+    /** How long the proposal of one chunk of the backup is retried, for example while there is no leader. */
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(60);
 
     /**
-     * How long the load step is retried before its outcome counts as unknown. Loading is slow and blocks all other
-     * entries.
+     * How long the final entry, which makes the members load the uploaded backup, is retried before its outcome counts
+     * as unknown. Loading is slow and blocks all other entries.
      */
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(10);
 
@@ -34,7 +34,9 @@ final class RestoreProposals {
     private final LongSupplier nanoClock;
 
     /**
-     * @param log proposes a step and completes with the outcome of applying it
+     * Creates a proposer of restore steps.
+     *
+     * @param log proposes a step to the Raft log and completes with the outcome of applying it
      */
     RestoreProposals(Function<RestoreStep, CompletableFuture<Outcome>> log, LongSupplier nanoClock) {
         this.log = log;
@@ -42,16 +44,17 @@ final class RestoreProposals {
     }
 
     /**
-     * Proposes a step and waits until it is applied.
+     * Proposes one step of a backup upload and waits until it is applied.
      *
-     * @return whether the step was accepted as the successor of the previous one
+     * @return false if the step was ignored because it does not continue the upload in progress
      */
     boolean propose(RestoreStep step) {
         return propose(step, CHUNK_TIMEOUT);
     }
 
     /**
-     * Proposes the final load step and returns whether it was accepted.
+     * Proposes the final step of a restore, which makes all members load the uploaded backup, and returns whether the
+     * step was accepted.
      *
      * @throws DatastoreException always of kind {@link Kind#OUTCOME_UNKNOWN}, because an earlier attempt may have been
      *     applied

@@ -8,22 +8,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the checksums of the whole history in the background, a little each second, so that a row corrupted on disk
- * is found while other members still have it. Pages in the OS cache are read from there. Runs on the maintenance
- * thread.
+ * A background scan that verifies the checksums of all rows of the key history, a little each second, so that a row
+ * corrupted on disk is found while other members still have an intact copy. It does not bypass the OS page cache. Runs
+ * on the maintenance thread.
  */
 final class Scrub {
     static final long TICK_MILLIS = 1_000;
 
-    /** The pause between two full passes: one hour. */
+    /** The pause between two complete checksum scans of the database, in one-second ticks: one hour. */
     static final int REST_TICKS = 3_600;
 
-    /** The maximum rows per slice, which take a few milliseconds. A pass over 8 GiB takes two to three hours. */
+    /**
+     * The maximum number of rows whose checksums are verified per second, which takes a few milliseconds. Scanning 8
+     * GiB takes two to three hours.
+     */
     private static final int ROWS_MAX = 4_000;
 
     private static final long BYTES_MAX = 1 << 20;
 
-    /** If more revisions than this were written since the last slice, the next slice is smaller. */
+    /**
+     * The write load at which the checksum scan slows down: if more revisions than this were written since its last
+     * step, the next step verifies fewer rows.
+     */
     private static final long BUSY_REVISIONS = 100;
 
     private static final int BUSY_SHARE = 4;
@@ -38,7 +44,9 @@ final class Scrub {
     private long revisionSeen;
 
     /**
-     * @param fatal receives any corruption or other error that the scrub finds
+     * Creates the background checksum scan.
+     *
+     * @param fatal receives any corruption or other error that the scan finds
      */
     Scrub(StoreState state, Executor maintenance, Consumer<Throwable> fatal) {
         this.state = state;
@@ -46,14 +54,20 @@ final class Scrub {
         this.fatal = fatal;
     }
 
-    /** Schedules the next slice, unless pausing between passes. Call it every {@link #TICK_MILLIS}. */
+    /**
+     * Schedules the checksum verification of the next rows, unless the scan is pausing after a complete pass. Call it
+     * every {@link #TICK_MILLIS}.
+     */
     void tick() {
         if (rest.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
             scheduleSlice();
         }
     }
 
-    /** Schedules the next slice immediately, starting a new pass if the last one is complete. */
+    /**
+     * Schedules the checksum verification of the next rows immediately. Starts again at the first row if the last pass
+     * is complete.
+     */
     void scheduleSlice() {
         try {
             maintenance.execute(this::slice);

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Serializes this member's read-modify-write changes of one kind, so that they conflict only with other members'
- * changes. Thread-safe; no method blocks.
+ * Runs this member's read-modify-write changes to one kind of cluster metadata, such as users and roles, one at a time.
+ * They then conflict only with changes made through other members. Thread-safe; no method blocks.
  */
 final class SerialChanges {
     private final String of;
@@ -16,6 +16,8 @@ final class SerialChanges {
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
     /**
+     * Creates an empty queue of changes.
+     *
      * @param of a description of what is changed, for error messages
      * @param timeoutNanos the time after which a change is no longer attempted
      */

@@ -24,7 +24,8 @@ record ServicePause(
         implements Rebuild.Service {
     @Override
     public void suspend(DatastoreException reason) {
-        proposer.streamInterrupted(); // the outcomes of sent commands will not be seen here
+        // this member will not apply the entries of its pending proposals, so their outcome is unknown
+        proposer.streamInterrupted();
         leases.demote(); // stop reporting stale leases; leadership is about to be transferred
         roles.demote();
         hub.fail(reason);

@@ -36,6 +36,8 @@ final class SmallReads {
     private final AtomicInteger workers = new AtomicInteger();
 
     /**
+     * Creates the batcher of single-key and count reads.
+     *
      * @param workersMax the maximum number of {@code pool} threads that serve these reads concurrently
      */
     SmallReads(StoreState state, Executor pool, int workersMax, ReadOutcomes outcomes) {
@@ -57,7 +59,8 @@ final class SmallReads {
     }
 
     /**
-     * Starts a worker if none is running, or if more reads are queued than the running workers take in one batch each.
+     * Starts a task on the pool that serves queued reads, if none is running or if the queue holds more than one full
+     * batch per running task.
      */
     private void beginWorker() {
         int now = workers.get();

@@ -14,7 +14,9 @@ final class SqlExports {
     private final BackupDownloads sent;
 
     /**
-     * @param staging a directory on the member's disk, which is cleaned at startup
+     * Creates the exporter of SQL databases.
+     *
+     * @param staging the directory for temporary files, which is cleaned at startup
      */
     SqlExports(DiskSpace disk, Path staging, LongSupplier nanoClock) {
         this.disk = disk;

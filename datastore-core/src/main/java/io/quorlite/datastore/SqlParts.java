@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
  *
  * @param replicas applies the Raft log to the databases
  * @param databases the API for this member's clients
- * @param leaderSessions the sessions of other members' clients
+ * @param leaderSessions hosts, on the leader, the sessions that followers forward
  * @param files exports databases as SQLite files
- * @param copies creates and installs snapshots of the SQL databases together with the keys
- * @param rebuild repairs corrupt, diverged or paused databases
+ * @param copies creates and installs snapshots of the SQL databases together with the key-value database
+ * @param rebuild repairs corrupt or diverged databases, and resumes those paused for lack of disk space
  */
 record SqlParts(
         SqlReplicas replicas,
@@ -24,7 +24,10 @@ record SqlParts(
         SqlExports files,
         StoreSnapshots copies,
         SqlRebuild rebuild) {
-    /** The time limit for a write statement. Every other member needs as long to apply it. */
+    /**
+     * The time limit for an SQL write statement on the leader. Every other member must run the statement again to apply
+     * it, which takes about as long.
+     */
     private static final Duration STATEMENT_MAX = Duration.ofSeconds(30);
 
     static SqlParts of(

@@ -39,8 +39,8 @@ final class SqlRebuild implements AutoCloseable {
     private static final long POLL_MILLIS = 200;
 
     /**
-     * The minimum time between leadership transfers. The next leader may need a snapshot too, and must not cause
-     * constant transfers.
+     * The minimum time between this member's leadership transfers because of an unusable SQL database. The next leader
+     * may have the same problem, and the two must not pass leadership back and forth constantly.
      */
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -59,6 +59,8 @@ final class SqlRebuild implements AutoCloseable {
     private String obstacle = ""; // the last reason logged
 
     /**
+     * Creates the component that repairs SQL databases.
+     *
      * @param threads runs the slow repair attempts
      */
     SqlRebuild(
@@ -84,12 +86,12 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Advances divergence votes and starts a repair if one is needed. Call it every {@link #TICK_MILLIS}. Does not
-     * block.
+     * Advances the votes that decide which member's SQL database has diverged, and starts a repair if a database needs
+     * a snapshot or is paused. Call it every {@link #TICK_MILLIS}. Does not block.
      */
     void tick() {
         if (state.outOfService() != null) {
-            return; // a full snapshot will replace all databases
+            return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }
         results.poll();
         boolean due =
@@ -125,7 +127,7 @@ final class SqlRebuild implements AutoCloseable {
         }
         boolean refusing = resumePaused(wanted)
                 || !wanted.isEmpty()
-                // also during an open vote, which can last long if a voter is down
+                // also while a divergence vote is undecided, which can take long if a voter is down
                 || !databases.needingSnapshots().isEmpty();
         if (refusing && replication.canFetchDatabase() && replication.status().isLeader()) {
             transferLeadership();
@@ -145,8 +147,9 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Returns true if the database needs no snapshot, or the divergence vote is still open. Resumes the database if it
-     * won the vote.
+     * Returns false if the SQL database must be replaced by a snapshot now. If its result differs from the leader's,
+     * the voters decide which one diverged: this method returns true while that vote is undecided, and resumes the
+     * database if this member won.
      */
     private boolean canContinue(long id) throws IOException {
         SqlDatabase database = databases.get(id);
@@ -174,9 +177,9 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Resumes the databases that were paused for lack of disk space, if space is available again.
+     * Resumes the SQL databases that were paused for lack of disk space, if space is available again.
      *
-     * @param wanted receives the ids of databases that discarded their unapplied commit groups and so need a snapshot
+     * @param wanted receives the ids of paused databases that discarded unapplied log entries and so need a snapshot
      * @return whether any database still lacks space
      */
     private boolean resumePaused(Set<Long> wanted) throws IOException {
@@ -196,8 +199,9 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership round-robin. Otherwise two members with incomplete replicas could alternate forever and skip
-     * an intact third.
+     * Transfers leadership because this leader cannot serve one of its SQL databases. Voters are tried in id order,
+     * starting after this member, so that two members with unusable replicas cannot alternate forever and skip an
+     * intact third.
      */
     private void transferLeadership() throws InterruptedException, ExecutionException {
         if (System.nanoTime() - handedOverNanos < HANDOVER_NANOS) {
@@ -270,7 +274,7 @@ final class SqlRebuild implements AutoCloseable {
         }
     }
 
-    /** Stops waiting for snapshots. */
+    /** Stops repairing SQL databases, and aborts any wait for a snapshot. Does not block. */
     @Override
     public void close() {
         closed = true;

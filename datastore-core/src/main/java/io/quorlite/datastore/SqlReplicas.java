@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Applies the Raft log to the SQL databases, after the key-value store. The key-value store records which databases
- * exist and how many commit groups each must have. If a database has fewer at startup, the log is replayed to it. Has
- * no cost if there are no databases.
+ * Applies the Raft log to the SQL databases, after the key-value store has applied it. The key-value store records
+ * which SQL databases exist and how many commit groups (SQL transactions that share one log entry) each must contain.
+ * If a database contains fewer at startup, the log is replayed to it. Has no cost if there are no SQL databases.
  *
  * <p>Used only by the apply thread, except for {@link #completeIndex}, {@link #awaitDone}, {@link #closing},
  * {@link #persist}, {@link #closeIdle} and {@link #stop}.
@@ -30,10 +30,13 @@ final class SqlReplicas implements AutoCloseable {
         this.databases = databases;
     }
 
-    /** Opens the databases and determines the index to replay from. Call it before replication starts or restarts. */
+    /**
+     * Opens the SQL databases, and determines the log index from which entries must be replayed to them. Call it before
+     * replication starts or restarts.
+     */
     void begin() throws IOException {
         if (state.isCorrupt()) {
-            return; // the placeholder store lists no databases; called again after the snapshot
+            return; // the list of SQL databases is unreadable; called again after a snapshot is installed
         }
         swept = false;
         stored = state.position().appliedIndex();
@@ -42,8 +45,8 @@ final class SqlReplicas implements AutoCloseable {
     }
 
     /**
-     * Returns the index up to which all databases have all entries, or {@code Long.MAX_VALUE} if none is behind the
-     * key-value store.
+     * Returns the log index up to which every SQL database has received all entries, or {@code Long.MAX_VALUE} if none
+     * lags behind the key-value store.
      */
     long completeIndex() {
         return complete;
@@ -83,7 +86,10 @@ final class SqlReplicas implements AutoCloseable {
         }
     }
 
-    /** Passes a batch that the key-value store has just applied on to the SQL databases. */
+    /**
+     * Passes the SQL commands in a batch of log entries to the SQL databases, after the key-value store has applied
+     * that batch.
+     */
     void applied(ApplyBatch batch) {
         if (complete != CAUGHT_UP) {
             reached(stored); // no more entries will be replayed
@@ -123,7 +129,8 @@ final class SqlReplicas implements AutoCloseable {
     }
 
     /**
-     * Lets the databases finish their queued commit groups and closes them, because all data is about to be replaced.
+     * Lets the SQL databases apply their queued log entries and then closes them, because an online restore is about to
+     * replace all data.
      */
     void finish() {
         databases.finish();
@@ -147,7 +154,10 @@ final class SqlReplicas implements AutoCloseable {
         databases.closing();
     }
 
-    /** Makes the applied data durable, and returns the index up to which no database needs the log. */
+    /**
+     * Makes the data applied to the SQL databases durable, and returns the log index up to which none of them needs the
+     * Raft log for recovery.
+     */
     long persist() throws IOException {
         return databases.persist();
     }
@@ -157,7 +167,7 @@ final class SqlReplicas implements AutoCloseable {
         databases.closeIdle();
     }
 
-    /** Stops all writes after those in progress. */
+    /** Stops writing to the SQL databases after the writes in progress, because the member has failed. */
     void stop() {
         databases.stop();
     }

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The commands and the applied index are written in one database transaction, which later batches may share.
- *   <li>Each main revision's events are queued for watchers.
+ *   <li>Each revision's events are queued for watchers.
  *   <li>The revision becomes visible to readers, so a reader never sees a revision whose events are not yet queued.
- *   <li>SQL databases receive their commit groups, and apply them on their own threads.
+ *   <li>SQL databases receive their transactions, and apply them on their own threads.
  *   <li>Waiters for the applied index and the commands' callers are notified last, so that they can read their writes.
  * </ol>
  *
@@ -143,7 +143,8 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * Applies the entries. Ignores them while the database is being rebuilt, because they are redelivered afterwards.
+     * Applies committed log entries. Ignores them while a corrupt database is waiting to be replaced by a snapshot,
+     * because they are redelivered afterwards.
      */
     @Override
     public void apply(List<CommittedEntry> entries) {
@@ -185,7 +186,8 @@ final class StoreReplica implements Replica {
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
             if (batch.changesRecords()) {
-                state.save(); // a listener may stop this member, and the next start must see the cause
+                // flush first: a listener may stop this member over the change, and the next start must see that change
+                state.save();
                 records.changed();
             }
             batch.entryResults().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
@@ -193,8 +195,8 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * Replaces all keys and leases with the staged backup, before the entry is reported as applied. Watchers get a
-     * compaction error.
+     * Executes the final log entry of an online restore: replaces all data with the uploaded backup, before that entry
+     * is reported as applied. Watchers get a compaction error.
      */
     private void load() {
         leases.pause(); // old deadlines must not expire leases in the restored data
@@ -218,7 +220,8 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * Updates the components with state outside the database (lease deadlines, sweep, tokens) for a committed outcome.
+     * Updates the state that lives outside the database after a command was applied: lease expiry times, the deletion
+     * of compacted rows, and authentication tokens.
      */
     private void follow(Outcome outcome) {
         if (outcome instanceof Outcome.LeaseGranted granted) {
@@ -299,8 +302,8 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * Writes a snapshot and verifies it. The sender must detect corruption, because a receiver could only request the
-     * snapshot again.
+     * Writes a snapshot for another member to {@code target} and verifies it. Verifying here lets this member detect
+     * its own corruption; a receiver could only reject the snapshot and request it again.
      */
     @Override
     public DatabaseCopy copyTo(Path target) throws IOException {
@@ -326,8 +329,8 @@ final class StoreReplica implements Replica {
     }
 
     /**
-     * Installs a snapshot. A corrupt snapshot causes a plain {@link IOException}, because this member's own data is
-     * still intact.
+     * Installs a snapshot received from the leader. A corrupt snapshot causes a plain {@link IOException}, so that it
+     * is not mistaken for corruption of this member's own data.
      */
     @Override
     public void install(Path copy) throws IOException {
@@ -349,8 +352,8 @@ final class StoreReplica implements Replica {
             applied.replaced(replaced.appliedIndex(), replaced.appliedTerm());
             return;
         }
-        // Do this before the applied index advances: the snapshot may contain sent commands, whose outcome cannot be
-        // seen.
+        // The snapshot may contain this member's pending proposals, so fail them with an unknown outcome before the
+        // applied index advances.
         proposer.streamInterrupted();
         counts.installing(true);
         try {
@@ -371,7 +374,8 @@ final class StoreReplica implements Replica {
         integrity.replaced();
         records.changed();
         sweep.wake();
-        formerData.convertInBackground(); // the snapshot may have had a restore pending
+        // installing the snapshot may have completed an online restore, whose replaced data must be saved
+        formerData.convertInBackground();
     }
 
     @Override

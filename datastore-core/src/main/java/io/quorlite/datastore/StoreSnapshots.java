@@ -33,7 +33,9 @@ import java.util.function.BooleanSupplier;
  * later one. Thread-safe.
  */
 final class StoreSnapshots {
-    /** The limit on attempts. A snapshot restarts if a database is created or dropped while it is being taken. */
+    /**
+     * The limit on attempts to take a snapshot. An attempt fails if an SQL database is created or dropped during it.
+     */
     private static final int ATTEMPTS_MAX = 10;
 
     private static final long PAUSE_MILLIS = 50;
@@ -43,6 +45,8 @@ final class StoreSnapshots {
     private final BooleanSupplier replaceable;
 
     /**
+     * Creates the component that takes and installs snapshots.
+     *
      * @param replaceable whether other members exist that can replace a corrupt database
      */
     StoreSnapshots(StoreState state, SqlDatabases databases, BooleanSupplier replaceable) {
@@ -132,8 +136,9 @@ final class StoreSnapshots {
     }
 
     /**
-     * Verifies an SQL database's copy. Throws {@link IOException}, since {@link CorruptDatabaseException} would mark
-     * the keys as corrupt.
+     * Verifies the copy of an SQL database that is about to be added to a snapshot. Reports corruption as an
+     * {@link IOException}, because callers treat a {@link CorruptDatabaseException} as corruption of the key-value
+     * database.
      */
     private void verify(Path part, long id, String name, Throttle pace) throws IOException {
         try {

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * two locks:
  *
  * <ul>
- *   <li>{@code writing} ensures a single writer: the apply thread for a batch, or the maintenance thread for a slice of
- *       compaction.
+ *   <li>{@code writing} ensures a single writer: the apply thread for a batch of log entries, or the maintenance thread
+ *       for a step of compaction or defragmentation.
  *   <li>{@code swapping} is held shared to use the database, and exclusively to replace or close it. Readers wait
  *       meanwhile and then see the new database. It is acquired after {@code writing}.
  * </ul>
@@ -44,7 +44,10 @@ final class StoreState implements AutoCloseable {
     /** A database and the state machine built from it, which are always replaced together. */
     private record Opened(Store store, KvStateMachine machine) {}
 
-    /** A write to the database. It must commit its batch, or the node stops. */
+    /**
+     * A write to the key-value database, run under the write lock. It must commit any transaction that it begins;
+     * otherwise the member stops.
+     */
     interface Batch {
         void write(Store store, KvStateMachine machine);
     }
@@ -79,10 +82,11 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Opens the database, creating it if it does not exist.
+     * Opens the key-value database, creating it if it does not exist.
      *
-     * @param replaceable whether other members may have the data. If so, a corrupt database does not fail the call: the
-     *     state starts out of service, with an empty placeholder and the corrupt database's position
+     * @param replaceable whether other members may have the data. If so, a corrupt database causes no exception: an
+     *     empty database is opened in its place, every use fails until a snapshot is installed, and {@link #position}
+     *     reports the corrupt database's applied index
      */
     StoreState(
             Store.Factory stores,
@@ -147,8 +151,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Works like {@link #use} but never waits. Returns null if the database is being replaced, or if {@code use}
-     * returns null.
+     * Calls {@code use} with the current database if that needs no waiting. Returns null if the database is being
+     * replaced, or if {@code use} returns null.
      */
     <T> @Nullable T tryUse(Function<Store, @Nullable T> use) {
         if (!swapping.readLock().tryLock()) {
@@ -191,7 +195,10 @@ final class StoreState implements AutoCloseable {
         return now.store.indexBytes() + IndexSize.ofLeases(leases.size(), leases.attachedKeys());
     }
 
-    /** Runs a write under the write lock. If it throws, its batch stays open and no further write is possible. */
+    /**
+     * Runs a write under the write lock. If the write throws, its database transaction stays open and no further write
+     * is possible.
+     */
     void write(Batch batch) {
         requireService();
         writing.lock();
@@ -219,8 +226,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Replaces the data with the staged backup by closing and reopening the database, which loads the backup when it
-     * opens.
+     * Replaces the data with the backup that an online restore has uploaded. It closes and reopens the database,
+     * because opening loads a pending backup.
      */
     void load() throws IOException {
         replace(Store::close);
@@ -246,8 +253,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Takes the corrupt database out of service, so that every use fails with {@code reason}. Its file, position and
-     * size remain available until it is replaced.
+     * Takes the corrupt database out of service, so that every use fails with {@code reason}. Its file is kept, and
+     * {@link #position} and {@link #size} keep working until it is replaced.
      */
     void takeOutOfService(DatastoreException reason) {
         damaged = true;
@@ -310,7 +317,8 @@ final class StoreState implements AutoCloseable {
 
     /**
      * Writes the applied changes to the database file; does nothing if the database is unavailable. A failure prevents
-     * all further writes, so it is reported as fatal here: a caller that wants a snapshot might merely retry.
+     * all further writes, so this method reports it as fatal before it throws. Otherwise a caller that is taking a
+     * snapshot might just retry.
      */
     void save() {
         try {
@@ -370,7 +378,7 @@ final class StoreState implements AutoCloseable {
         }
     }
 
-    /** Returns the index of the SQL databases that are appended to a snapshot file. */
+    /** Returns the table of contents of the SQL databases that are appended to the snapshot file {@code copy}. */
     Bundle sqlBundleOf(Path copy) throws IOException {
         return stores.appendedDatabases(copy);
     }
@@ -381,7 +389,7 @@ final class StoreState implements AutoCloseable {
         return position == null ? 0 : position.appliedIndex();
     }
 
-    /** Returns the system records in a snapshot. */
+    /** Returns the system records (replicated cluster metadata) stored in the snapshot file {@code copy}. */
     List<SystemRecord> records(Path copy) throws IOException {
         return stores.records(copy);
     }
@@ -405,7 +413,7 @@ final class StoreState implements AutoCloseable {
         stores.verify(copy, Throttle.whileWriting(() -> position().appliedIndex()));
     }
 
-    /** Returns the users and roles, at least as recent as any visible key. */
+    /** Returns the users and roles. They are at least as recent as the key-value data that readers can see. */
     AuthState auth() {
         return opened.machine.auth();
     }
@@ -418,17 +426,20 @@ final class StoreState implements AutoCloseable {
         return opened.machine.records();
     }
 
-    /** Returns the number of commit groups of each SQL database, by database id. Only for the apply thread. */
+    /**
+     * Returns how many commit groups (SQL transactions that share one log entry) the log has committed for each SQL
+     * database, by database id. Only for the apply thread.
+     */
     SortedMap<Long, Long> sqlCommitGroups() {
         return opened.machine.commitGroupCounts();
     }
 
-    /** Returns the state of the backup being staged for a restore, or null if there is none. */
+    /** Returns the progress of the backup upload of an online restore, or null if no upload is in progress. */
     @Nullable Staging staging() {
         return opened.machine.staging();
     }
 
-    /** Prevents all further writes, including those at close. */
+    /** Marks the member as failed, so that nothing more is written to the database, not even by {@link #close}. */
     void fail() {
         failed = true;
     }
@@ -465,8 +476,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Throws if the database is closed or out of service. Also called before locking, as a rebuild holds both locks for
-     * a long time.
+     * Throws if the database is closed or out of service. Callers also check this before they lock, because replacing a
+     * corrupt database holds the locks for a long time.
      */
     private void requireService() {
         if (closed || failed) {

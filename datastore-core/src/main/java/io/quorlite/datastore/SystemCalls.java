@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link SystemRecords}: reads are local, and writes go through the Raft log. Writes are exempt from the
- * quota and also work on a learner, which must be able to publish its own attributes. Thread-safe; does not block.
+ * Implements {@link SystemRecords}, the replicated cluster metadata: reads are local, and writes go through the Raft
+ * log. Writes are exempt from the storage quota and also work on a learner, which must be able to publish its own
+ * attributes. Thread-safe; does not block.
  */
 final class SystemCalls implements SystemRecords {
     private static final Logger log = LoggerFactory.getLogger(SystemCalls.class);
@@ -26,7 +27,9 @@ final class SystemCalls implements SystemRecords {
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * @param table supplies the current record table, which is a new object after a snapshot is installed
+     * Creates the API for system records.
+     *
+     * @param table supplies the current table of system records, which is a new object after a snapshot is installed
      */
     SystemCalls(Supplier<SystemTable> table, AppliedBarriers barriers, Proposer proposer) {
         this.table = table;
@@ -64,7 +67,10 @@ final class SystemCalls implements SystemRecords {
         listeners.add(listener);
     }
 
-    /** Notifies the listeners that changed records are visible. Called on the apply thread. */
+    /**
+     * Notifies the listeners that changes to the system records (cluster metadata) are visible on this member. Called
+     * on the apply thread.
+     */
     void changed() {
         for (Runnable listener : listeners) {
             try {

@@ -32,7 +32,10 @@ final class WritePath {
     /** The minimum lease TTL; the same as etcd's at its default election timeout. */
     private static final long LEASE_TTL_SECONDS_MIN = 2;
 
-    /** Applying one write may scan this much, or the database twice if that is more. Every member stalls during the scan. */
+    /**
+     * The limit on the bytes that a transaction's comparisons and sorted ranges may scan when it is applied, because
+     * every member's apply thread stalls during the scan. Twice the database's size is allowed if that is more.
+     */
     private static final long SCANNED_BYTES_MAX = 1L << 30;
 
     private final AuthenticatedProposer commands;
@@ -155,8 +158,8 @@ final class WritePath {
     }
 
     /**
-     * Returns whether the result might exceed the memory limit, judging by the index alone. False for a
-     * kube-apiserver's single-key transactions.
+     * Returns whether the transaction's result might exceed the heap limit for results, estimated from key counts
+     * without reading any values. False for the single-key transactions of a kube-apiserver.
      */
     private boolean mayExceedResultMemory(Txn txn) {
         long rows = WriteReads.rowsAtMost(txn, state::tryCount);
@@ -166,8 +169,9 @@ final class WritePath {
     }
 
     /**
-     * Rejects a write before it is committed if its result would be lost. The data can still grow before the write is applied, so the
-     * apply thread enforces the limit as well.
+     * Runs the transaction's reads on the local data first, and proposes the transaction only if the result fits in
+     * memory. Otherwise the write would commit and its result would be lost. The data can still grow before the write
+     * is applied, so the apply thread enforces the limit as well.
      */
     private <T> CompletableFuture<T> proposeIfResultFits(
             Txn txn, Caller caller, Supplier<CompletableFuture<T>> proposal) {

@@ -9,14 +9,17 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that applying a write loads into memory: those of its ranges, its previous versions, and the values it keeps. Does no I/O. */
+/**
+ * Estimates how much a write transaction reads when it is applied: its range reads, the previous values that it
+ * returns, and the values that a put with {@code ignoreValue} keeps. Does no I/O.
+ */
 final class WriteReads {
     private WriteReads() {}
 
     /**
-     * Returns an upper bound on the number of rows.
+     * Returns an upper bound on the number of key-value rows that applying {@code txn} loads into memory.
      *
-     * @param alive counts the keys in a range
+     * @param alive counts the live keys in a range
      */
     static long rowsAtMost(Txn txn, ToLongFunction<KeyRange> alive) {
         return Math.max(rowsAtMost(txn.success(), alive), rowsAtMost(txn.failure(), alive));
@@ -36,8 +39,8 @@ final class WriteReads {
     }
 
     /**
-     * Returns an upper bound on the bytes that applying the write scans without keeping them: for comparisons of ranges, and for ranges
-     * that are sorted or filtered.
+     * Returns an upper bound on the bytes that applying {@code txn} reads but does not return: for comparisons over key
+     * ranges, and for range reads that are sorted or filtered.
      */
     static long scannedBytesAtMost(Txn txn, ScanCost cost) {
         long bytes = Math.max(scannedBytesAtMost(txn.success(), cost), scannedBytesAtMost(txn.failure(), cost));
@@ -69,7 +72,10 @@ final class WriteReads {
         long bytes(KeyRange range, boolean values);
     }
 
-    /** Returns the read-only transaction that loads the same rows. */
+    /**
+     * Returns a read-only transaction that loads the same rows as applying {@code txn} would, so that the result's size
+     * can be measured beforehand.
+     */
     static Txn of(Txn txn) {
         return new Txn(txn.compares(), readsOf(txn.success()), readsOf(txn.failure()));
     }

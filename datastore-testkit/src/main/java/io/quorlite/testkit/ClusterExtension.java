@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class ClusterExtension extends TestCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    private int classes; // running test classes that share it: one class and its nested classes
+    private int classes; // the number of running test classes that share the cluster: one class and its nested classes
 
     private ClusterExtension(int size, UnaryOperator<DatastoreConfig.Builder> settings) {
         super(size, settings);

@@ -77,12 +77,22 @@ final class Network implements Closeable {
         return cut.contains(Pair.of(one, other));
     }
 
-    /** Returns whether the member with {@code id} or the member {@code number} has stopped. */
+    /**
+     * Returns whether either end of a connection has stopped.
+     *
+     * @param id the Raft member id of the connecting member
+     * @param number the target member's number in the test cluster, counting from 1
+     */
     synchronized boolean isEitherStopped(long id, int number) {
         return dead.contains(number) || dead.contains(numbers.get(id));
     }
 
-    /** Blocks until the member with {@code id} can reach the member {@code number}, or either has stopped. */
+    /**
+     * Blocks until no partition separates the two ends of a connection, or either has stopped.
+     *
+     * @param id the Raft member id of the connecting member
+     * @param number the target member's number in the test cluster, counting from 1
+     */
     synchronized void awaitReachable(long id, int number) throws InterruptedException {
         while (!isEitherStopped(id, number) && isCut(numbers.getOrDefault(id, number), number)) {
             wait();

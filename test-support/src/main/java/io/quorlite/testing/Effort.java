@@ -9,12 +9,15 @@ public final class Effort {
 
     private Effort() {}
 
-    /** Returns whether tests run at full length, as in {@code .ci/hunt}. A shorter run omits steps that other tests also cover. */
+    /**
+     * Returns whether tests run at full length ({@code -Dtest.share} is at least 1), as in the long-running test script
+     * {@code .ci/hunt}. A shorter run omits steps that other tests also cover.
+     */
     public static boolean isFull() {
         return SHARE >= 1;
     }
 
-    /** Returns {@code all} scaled by the configured fraction, and at least 1. */
+    /** Returns the iteration count {@code all} scaled by the fraction in {@code -Dtest.share}, and at least 1. */
     public static int of(int all) {
         return (int) Math.max(1, Math.ceil(all * SHARE));
     }

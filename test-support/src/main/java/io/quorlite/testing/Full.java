@@ -6,7 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A slow test that {@code ./mvnw verify} skips. {@code ./mvnw verify -Pfull} and {@code .ci/run} run the test. */
+/**
+ * Marks a slow test that {@code ./mvnw verify} skips. {@code ./mvnw verify -Pfull} and {@code .ci/run} run the test.
+ */
 @Tag("full")
 @net.jqwik.api.Tag("full")
 @Retention(RetentionPolicy.RUNTIME)

@@ -6,7 +6,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A long variant of a test that only {@code .ci/hunt} and {@code ./mvnw verify -Phunt} run. */
+/**
+ * Marks a long variant of a test that searches for rare failures. Only the script {@code .ci/hunt} and
+ * {@code ./mvnw verify -Phunt} run it.
+ */
 @Tag("hunt")
 @net.jqwik.api.Tag("hunt")
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,10 +7,11 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A test whose outcome can depend on thread scheduling or real timers, such as a test of a cluster or of a process.
+ * Marks a test whose outcome can depend on thread scheduling or real timers, such as a test of a cluster or of a
+ * process.
  *
- * <p>The regular build reruns such a test once if the test fails outside a {@link SafetyVerdict}. {@code .ci/hunt} runs
- * these tests in a loop, without reruns.
+ * <p>The regular build reruns such a test once, unless it failed in a safety check ({@link SafetyVerdict}). The script
+ * {@code .ci/hunt}, which searches for rare failures, runs these tests in a loop without reruns.
  */
 @Tag("real-time")
 @net.jqwik.api.Tag("real-time")

@@ -3,8 +3,8 @@ package io.quorlite.testing;
 import java.util.stream.LongStream;
 
 /**
- * The seeds of randomized tests. The regular build always starts at seed 1; {@code .ci/hunt} sets another one with
- * {@code -Dtest.seed}.
+ * The seeds of randomized tests. The regular build always starts at seed 1; {@code -Dtest.seed} sets another first
+ * seed, as the long-running test script {@code .ci/hunt} does.
  */
 public final class Seeds {
     private static final long FIRST = Long.getLong("test.seed", 1);

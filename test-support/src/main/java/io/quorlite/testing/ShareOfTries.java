@@ -12,8 +12,8 @@ import net.jqwik.api.lifecycle.TryExecutor;
 import net.jqwik.api.lifecycle.TryLifecycleContext;
 
 /**
- * A jqwik hook that stops a property after the fraction of its tries that {@link Effort} sets. For properties with
- * thousands of tries.
+ * A jqwik hook that shortens property tests with thousands of tries: it stops a property after the fraction of its
+ * tries that {@code -Dtest.share} sets (see {@link Effort}).
  */
 public final class ShareOfTries implements AroundTryHook {
     /** Makes a hook that is added to a class apply to the properties of that class. */

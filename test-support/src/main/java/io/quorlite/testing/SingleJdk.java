@@ -7,7 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** An expensive test that {@code -Dsecond.jdk} does not repeat on the second JDK. */
+/**
+ * Marks an expensive test that runs on only one JDK: the build skips it when {@code -Dsecond.jdk} repeats the tests on
+ * another JDK.
+ */
 @Tag("single-jdk")
 @ArchTag("single-jdk")
 @net.jqwik.api.Tag("single-jdk")

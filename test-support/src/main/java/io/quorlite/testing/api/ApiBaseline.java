@@ -41,7 +41,7 @@ public final class ApiBaseline {
     private ApiBaseline() {}
 
     /**
-     * Writes the baselines.
+     * Writes each library module's {@code api-baseline.jar}, against which japicmp checks API compatibility.
      *
      * @param jars the release's JARs
      */

@@ -85,7 +85,7 @@ public final class FailureReporter implements TestExecutionListener {
         try {
             rerun = reruns && failedBefore.add(id) && RerunPolicy.allowsRerun(codeOf(test), failure);
         } finally {
-            // JUnit ignores exceptions from listeners, so an error in the policy must forbid the rerun too.
+            // JUnit ignores exceptions from listeners, so forbid the rerun here even if RerunPolicy threw.
             if (!rerun) {
                 RerunFilter.forbidRerun(id);
             }
@@ -108,7 +108,7 @@ public final class FailureReporter implements TestExecutionListener {
         }
     }
 
-    /** Returns the name in the form that {@code -Dtest} takes. */
+    /** Returns the test's name in the form that {@code -Dtest} takes, such as {@code SomeTest#method}. */
     private String nameOf(TestIdentifier test) {
         for (TestSource source : sourcesOf(test)) {
             if (source instanceof MethodSource method) {

@@ -26,7 +26,8 @@ final class RerunPolicy {
     private RerunPolicy() {}
 
     /**
-     * Returns whether a {@link RealTime} test failed for a reason other than a {@link SafetyVerdict}.
+     * Returns whether a failed test may be rerun: it must be timing-dependent ({@link RealTime}), and must have failed
+     * either outside a safety check ({@link SafetyVerdict}) or for a transient reason.
      *
      * @param test the test's method, if it has one, and the classes that contain the test
      */
@@ -66,7 +67,10 @@ final class RerunPolicy {
                 || String.valueOf(failure.getMessage()).endsWith("Address already in use");
     }
 
-    /** Returns the name of an exception's kind, or an empty string. Uses reflection, because the product depends on this module. */
+    /**
+     * Returns the result of the exception's {@code kind()} method as a string, or an empty string if it has none. Uses
+     * reflection, because this module cannot depend on the modules whose tests use it.
+     */
     private static String kindOf(Throwable failure) {
         try {
             return String.valueOf(failure.getClass().getMethod("kind").invoke(failure));

@@ -38,7 +38,10 @@ public final class JitterAgent {
                         builder.visit(Advice.to(Pause.class).on(namedOneOf(methods))));
     }
 
-    /** The code that Byte Buddy copies into JDK classes, so it may use only constants and JDK classes. */
+    /**
+     * The Byte Buddy advice that makes a thread sleep at random. It is inlined into JDK classes, so it may use only
+     * constants and JDK classes.
+     */
     static final class Pause {
         private Pause() {}
 
