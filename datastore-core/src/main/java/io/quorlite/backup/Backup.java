@@ -34,7 +34,8 @@ public record Backup(
         List<String> databases,
         List<String> leftOut) {
     /**
-     * The format identifier of a backup without SQL databases. A backup with an unknown identifier cannot be restored.
+     * The format identifier in the metadata of a backup without SQL databases. A release cannot restore a backup whose
+     * identifier it does not know.
      */
     static final String FORMAT = "quorlite-backup 1";
 

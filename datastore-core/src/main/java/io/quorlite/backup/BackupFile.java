@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupFile {
     /**
-     * The number of revisions that a restore skips, as etcd recommends. It exceeds what a cluster is expected to have
-     * written since the backup.
+     * The number of revisions by which a restore raises the backup's revision, as etcd recommends. The gap exceeds what
+     * the cluster is expected to have written since the backup, so no revision is reused.
      */
     public static final long REVISIONS_SKIPPED = 1_000_000_000;
 
@@ -42,14 +42,16 @@ public final class BackupFile {
     /**
      * The result of verifying a backup.
      *
-     * @param sha256 the hash of the file without its last line, which holds the same hash
+     * @param sha256 the SHA-256 of the file, excluding the checksum trailer at its end
      */
     public record Verified(Backup backup, long bytes, String sha256) {}
 
     /**
-     * Writes a backup with owner-only permissions. The file gets its final name only after it is complete and synced.
+     * Writes a backup file with owner-only permissions. The file gets its final name only after it is complete and
+     * synced.
      *
-     * @param copy a snapshot of a member's key-value store with the SQL databases appended; this method consumes it
+     * @param copy a snapshot of a member's key-value store with the SQL databases appended; this method modifies the
+     *     snapshot, so it cannot be used again
      * @param backup the metadata, without the list of SQL databases
      * @param pace throttles the work
      * @return the metadata, with the list of SQL databases
@@ -160,8 +162,8 @@ public final class BackupFile {
     }
 
     /**
-     * Returns the properties that members check before they load a backup or an etcd snapshot. Takes time in proportion
-     * to the number of keys.
+     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot, which members check
+     * before an online restore. Takes time in proportion to the number of keys.
      *
      * @throws DamagedBackupException if the file is neither, or is truncated
      */
@@ -191,13 +193,14 @@ public final class BackupFile {
     }
 
     /**
-     * Creates the data directory of a new single-node cluster from a backup. The member is then opened with the same
-     * settings, and other members can join it. {@link RestoreRevision} chooses the first revision. All earlier
+     * Creates the data directory of a new single-node cluster from a backup. Open the member afterwards with the same
+     * {@code settings}; other members can then join it. {@link RestoreRevision} chooses the first revision. All earlier
      * revisions are compacted, so watchers of the old cluster get a compaction error and relist.
      *
      * @param file a backup or an etcd snapshot; not modified
-     * @param directory must not contain a member's data; after an interruption, no member can open it
-     * @param settings must have no peers and no invitation
+     * @param directory must not contain a member's data; if the restore is interrupted, no member can open the
+     *     directory
+     * @param settings must name neither peers nor a cluster to join
      * @param seen the newest revision that clients are known to have seen; 0 if unknown
      * @throws DamagedBackupException if the backup is corrupt
      */
@@ -206,9 +209,10 @@ public final class BackupFile {
     }
 
     /**
-     * Restores a backup into a new directory.
+     * Creates the data directory of a new single-node cluster from a backup.
      *
-     * @param bump the number of revisions to add to the backup's revision; 0 chooses it from the clock
+     * @param seen the newest revision that clients are known to have seen; 0 if unknown
+     * @param bump the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
      */
     public static Verified restore(Path file, Path directory, MemberSettings settings, long seen, long bump)
             throws IOException {
@@ -232,10 +236,12 @@ public final class BackupFile {
     }
 
     /**
-     * Returns the first revision of a restored cluster if the clock does not give a higher one: {@code revision} plus as many times
-     * {@link #REVISIONS_SKIPPED} as it takes to be far above {@code seen}.
+     * Returns a first revision for a restored cluster that no client has seen: the backup's revision plus a multiple of
+     * {@link #REVISIONS_SKIPPED} that puts it far above {@code seen}. {@link RestoreRevision} uses it if the revision
+     * derived from the wall clock is not above {@code seen}.
      *
      * @param revision the backup's revision
+     * @param seen the newest revision that clients are known to have seen
      */
     public static long firstRevision(long revision, long seen) {
         long since = Math.max(0, seen - revision);

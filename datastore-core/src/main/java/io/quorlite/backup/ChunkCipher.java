@@ -20,6 +20,8 @@ final class ChunkCipher {
     private long number;
 
     /**
+     * Creates the cipher for one backup file.
+     *
      * @param head the file's header, which is authenticated with every chunk
      */
     ChunkCipher(byte[] key, byte[] head) {

@@ -78,8 +78,8 @@ public final class EncryptedBackup {
     }
 
     /**
-     * Reads the metadata from the header, which needs no passphrase. Of the encrypted content, only the length is
-     * checked.
+     * Reads an encrypted backup's metadata from its plain-text header, which needs no passphrase. Checks the length of
+     * the encrypted content, but not the content itself.
      *
      * @throws DamagedBackupException if the header is unreadable or the file is truncated
      */

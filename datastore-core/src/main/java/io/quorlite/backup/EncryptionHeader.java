@@ -31,7 +31,10 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     /** The iteration count that OWASP recommends for PBKDF2 with HMAC-SHA-256. */
     static final int ITERATIONS = 600_000;
 
-    /** Keeps a corrupt iteration count from making key derivation run for days. */
+    /**
+     * The highest PBKDF2 iteration count accepted in a header, so that a corrupt count cannot make key derivation run
+     * for days.
+     */
     private static final int ITERATIONS_MAX = 100 * ITERATIONS;
 
     private static final int SALT_BYTES = 16;
@@ -69,9 +72,10 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     }
 
     /**
-     * Derives the key material, trying each decoding of the passphrase that a release may have used.
+     * Derives the key material from a passphrase. Releases have decoded the passphrase file in different ways, so each
+     * decoding is tried.
      *
-     * @throws WrongPassphraseException if none matches this header
+     * @throws WrongPassphraseException if no decoding matches the passphrase hash in this header
      */
     Secret secret(Passphrase passphrase) throws WrongPassphraseException {
         for (String reading : passphrase.decodings()) {

@@ -58,7 +58,7 @@ public final class EtcdReader implements Closeable {
         }
     }
 
-    /** Returns the SHA-256 of the file without its trailer, which holds the same hash. */
+    /** Returns the SHA-256 of the snapshot file, excluding the hash that etcd appended to it. */
     String sha256() {
         return sha256;
     }
@@ -99,7 +99,7 @@ public final class EtcdReader implements Closeable {
             if (EtcdRecords.isTombstone(key)) {
                 visitor.version(revision, KeyValue.tombstone(kv.key(), revision.main()));
             } else if (!kv.key().isEmpty()) {
-                // an empty key is a placeholder that only raises the revision after a restore
+                // A record with an empty key is skipped: a restore writes it only to raise the revision.
                 requireValid(revision, kv);
                 visitor.version(revision, kv);
             }

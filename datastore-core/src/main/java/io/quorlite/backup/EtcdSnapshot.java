@@ -21,7 +21,10 @@ import java.time.temporal.ChronoUnit;
  * roles. The file name has no significance. Stateless.
  */
 public final class EtcdSnapshot {
-    /** The placeholder for the cluster name, member name and version, which an etcd snapshot does not record. */
+    /**
+     * The value that a backup converted from an etcd snapshot has as its cluster name, member name and version, because
+     * the snapshot records none of them.
+     */
     private static final String ORIGIN = "etcd";
 
     private EtcdSnapshot() {}
@@ -31,7 +34,7 @@ public final class EtcdSnapshot {
      *
      * @param revision the newest main revision in the snapshot
      * @param compactRevision the revision up to which the history was compacted; -1 if it never was
-     * @param sha256 the hash of the file without its trailer, which holds the same hash
+     * @param sha256 the SHA-256 of the file, excluding the hash that etcd appended to it
      */
     public record Verified(long revision, long compactRevision, long bytes, String sha256) {}
 
@@ -80,14 +83,17 @@ public final class EtcdSnapshot {
         }
     }
 
-    /** Returns the properties that members check before they load the backup that {@link #toBackup} would create. */
+    /**
+     * Returns the revision, size and schema version that a backup converted from the verified etcd snapshot would have.
+     * Members check them before an online restore.
+     */
     public static BackupFacts facts(Verified verified) {
         return new BackupFacts(0, verified.revision(), verified.bytes(), StoreFile.SCHEMA);
     }
 
     /**
-     * Reads the properties that members check before they load a snapshot. A key that was deleted and created again
-     * counts twice in the size of the key index.
+     * Reads an etcd snapshot's revision and size, and estimates the heap for its key index. Members check these before
+     * an online restore. The estimate counts a key twice if it was deleted and created again.
      */
     static BackupFacts facts(Path snapshot) throws IOException {
         long[] indexBytes = {0};

@@ -29,7 +29,7 @@ import java.util.List;
 final class EtcdUsers {
     private static final String ENABLED = "authEnabled";
     private static final String REVISION = "authRevision";
-    private static final String ROOT = "root"; // has all permissions, regardless of its grants
+    private static final String ROOT = "root"; // etcd's root role has all permissions, regardless of its grants
 
     private final SystemTable records = SystemTable.of(List.of());
     private AuthState authState = AuthState.NONE;

@@ -44,8 +44,8 @@ final class EtcdWriter {
     }
 
     /**
-     * Writes the history. If the newest revision has no change, as after a restore, adds an empty placeholder record
-     * for it, as {@code etcdutl} does. The placeholder is needed because {@code etcdutl} bumps the revision starting
+     * Writes all key versions to etcd's bucket {@code key}. If no key changed at the store's newest revision, as after
+     * a restore, adds an empty placeholder record at that revision, because {@code etcdutl} bumps the revision starting
      * from the last record.
      */
     private static void history(StoreFileReader store, BoltWriter database, Throttle pace) throws IOException {
@@ -62,9 +62,9 @@ final class EtcdWriter {
     }
 
     /**
-     * Writes the bucket {@code meta}. The compaction is marked as finished even if superseded versions remain, because
-     * the next compaction removes them. An unfinished compaction could be above the last change, which some etcd
-     * versions do not expect.
+     * Writes etcd's bucket {@code meta}: the applied index, term and compact revision. A compaction is always recorded
+     * as finished, because some etcd versions do not expect an unfinished one above the revision of the last key
+     * change. The next compaction removes any superseded versions that remain.
      */
     private static void meta(StorePosition position, BoltWriter database) throws IOException {
         put(database, "consistent_index", number(Math.max(1, position.appliedIndex())));

@@ -17,7 +17,10 @@ public final class Passphrase {
     private static final int BYTES_MAX = 1024;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** Precedes the hexadecimal form of a passphrase that is not text. No line of text contains a line break. */
+    /**
+     * The prefix of a passphrase that is not valid text and is therefore held in hexadecimal. A text passphrase is a
+     * single line, so it can never start with this line break.
+     */
     private static final String BINARY = "\n";
 
     private final String text;
@@ -29,9 +32,10 @@ public final class Passphrase {
     }
 
     /**
-     * Reads the first line of a file: UTF-8, UTF-16 with a byte order mark, or arbitrary bytes. A byte order mark is not part of the line.
+     * Reads a passphrase from the first line of a file, which may be UTF-8, UTF-16 with a byte order mark, or arbitrary
+     * bytes. A byte order mark is not part of the passphrase.
      *
-     * @throws IOException also if the line is too short or the file too long
+     * @throws IOException if the file cannot be read or is too long, or the line is too short
      */
     public static Passphrase in(Path file) throws IOException {
         byte[] content;
@@ -75,12 +79,15 @@ public final class Passphrase {
         return text.split("\\R", 2)[0];
     }
 
-    /** Returns the text with which new backups are encrypted. */
+    /** Returns the passphrase string from which the key of a new backup is derived. */
     String text() {
         return text;
     }
 
-    /** Returns the texts with which a backup may have been encrypted, by this release or by release 0.2. */
+    /**
+     * Returns the candidate passphrase strings for decrypting a backup. There can be several, because release 0.2
+     * decoded the passphrase file differently.
+     */
     List<String> decodings() {
         return Stream.of(text, textOfRelease02, BYTE_ORDER_MARK + text)
                 .distinct()

@@ -1,12 +1,14 @@
 package io.quorlite.backup;
 
 /**
- * The overrides for restoring a running cluster. No override allows a restore that is certain to stop a member.
+ * Options for restoring a running cluster from a backup, mostly overrides of safety checks. No option allows a restore
+ * that is certain to stop a member.
  *
  * @param otherCluster accepts a backup of another cluster
  * @param unreachableMembers continues although members do not respond; they load the backup when they return
- * @param beforeFinalize restores a cluster of version 0.1 whose members all run a later release, which rules out a rollback
- * @param bumpRevision the number of revisions to add to the backup's revision; 0 chooses it from the clock
+ * @param beforeFinalize allows the restore while an upgrade from 0.1 is not finalized, if all members run a later
+ *     release; a rollback to 0.1 is then impossible
+ * @param bumpRevision the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
  */
 public record RestoreOptions(
         boolean otherCluster, boolean unreachableMembers, boolean beforeFinalize, long bumpRevision) {

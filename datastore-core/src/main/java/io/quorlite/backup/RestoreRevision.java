@@ -21,22 +21,26 @@ public record RestoreRevision(Instant now, long bump) {
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     /**
-     * The highest revision derived from the clock, reached in 2045. A later clock is ignored, so that a wrong clock
-     * cannot exhaust the revisions.
+     * The highest restore revision that is derived from the wall clock, reached in 2045. A clock that gives a higher
+     * one is ignored, so that a wrong clock cannot exhaust the revision range.
      */
     private static final long CLOCK_REVISION_MAX = 3_000_000_000_000L;
 
-    /** Members reject a restore that starts less than 2^20 revisions ahead, and clients keep writing until it is applied. */
+    /**
+     * The minimum distance between a running cluster's revision and its first revision after a restore. Members require
+     * 2^20; the rest allows for writes that arrive before the restore is applied.
+     */
     private static final long RUNNING_MARGIN = 1 << 21;
 
     private static final long REVISION_MAX = Revision.MAIN_MAX / 2;
 
     /**
-     * Returns the first revision of a new cluster.
+     * Returns the first revision of a new cluster that is created from a backup.
      *
+     * @param created the backup's creation time
      * @param seen the newest known revision of the old cluster, whose other members may have been ahead; 0 if none is
      *     known
-     * @throws IllegalArgumentException if the bump is too small or too large
+     * @throws IllegalArgumentException if {@code bump} is too small or too large
      */
     public long ofNewCluster(long backupRevision, Instant created, long seen) {
         if (bump > 0) {
@@ -57,8 +61,9 @@ public record RestoreRevision(Instant now, long bump) {
     }
 
     /**
-     * Derives the first revision from the clock: the time since {@code EPOCH} or the backup's age, whichever gives
-     * more. The age matters for the backup of a restored cluster, whose revision is already ahead of the clock.
+     * Derives a restored cluster's first revision from the wall clock. The result is the higher of two values: the
+     * revisions for the time since {@code EPOCH}, and the backup's revision plus {@code REVISIONS_SKIPPED} plus the
+     * revisions for the backup's age. The second is higher if the backup comes from a cluster that was itself restored.
      */
     private long byClock(long backupRevision, Instant created) {
         long skipped = backupRevision + BackupFile.REVISIONS_SKIPPED;

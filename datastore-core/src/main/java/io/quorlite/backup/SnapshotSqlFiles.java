@@ -28,7 +28,9 @@ final class SnapshotSqlFiles implements Closeable {
     private final boolean temporary;
 
     /**
-     * @param temporary whether the files are temporary, so that {@link #close} deletes them
+     * Lists the SQL databases that the key-value snapshot {@code copy} names.
+     *
+     * @param temporary whether the database files are temporary, so that {@link #close} deletes them
      */
     private SnapshotSqlFiles(Path copy, boolean temporary) {
         this.temporary = temporary;
@@ -62,9 +64,9 @@ final class SnapshotSqlFiles implements Closeable {
     }
 
     /**
-     * Uses the SQL database files in {@code directory}. They are not deleted, so an interrupted backup can be retried.
-     * If the directory does not exist, the databases that the snapshot lists do not belong to it and are ignored. A
-     * database that had commits but has no file was lost, and is left out.
+     * Returns the SQL databases that the key-value snapshot {@code copy} lists, using their files in {@code directory}.
+     * The files are not deleted, so an interrupted backup can be retried. If the directory does not exist, the backup
+     * gets no SQL databases. A database that had commits but has no file is left out.
      */
     static SnapshotSqlFiles in(Path directory, Path copy) throws IOException {
         SnapshotSqlFiles databases = new SnapshotSqlFiles(copy, false);
@@ -115,8 +117,8 @@ final class SnapshotSqlFiles implements Closeable {
     }
 
     /**
-     * Detaches each database from its cluster's Raft log. Returns the number of commit groups that each has applied, by
-     * database ID.
+     * Detaches each SQL database from its cluster's Raft log. Returns, by database ID, how many commit groups
+     * (transactions that share one log entry) each database has applied.
      */
     SortedMap<Long, Long> detach() throws IOException {
         TreeMap<Long, Long> rounds = new TreeMap<>();

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The parts of a cluster or a backup, other than keys and leases, that a restore can replace.
+ * The users, roles and SQL databases of a cluster or a backup: what a restore can replace besides keys and leases.
  *
  * @param authRecorded whether users, roles or authentication were ever configured
  * @param databases the names of the SQL databases, sorted

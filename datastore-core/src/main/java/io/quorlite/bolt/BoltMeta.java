@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     applies
  */
 record BoltMeta(int pageSize, long root, long pages, long transaction) {
-    /** The size in bytes, excluding the page header. */
+    /** The size of a meta page's content in bytes, excluding the page header. */
     static final int LENGTH = 64;
 
     private static final int MAGIC = 0xED0CDAED;
@@ -36,7 +36,7 @@ record BoltMeta(int pageSize, long root, long pages, long transaction) {
         return meta.getInt(0) == MAGIC && meta.getInt(4) == VERSION;
     }
 
-    /** Parses a meta page, or returns null if it is invalid. */
+    /** Parses the content of a bbolt meta page. Returns null if its magic number, checksum or fields are invalid. */
     static @Nullable BoltMeta read(ByteBuffer bytes) {
         ByteBuffer meta = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
         if (!hasMagic(meta) || meta.getLong(HASHED) != hash(meta)) {

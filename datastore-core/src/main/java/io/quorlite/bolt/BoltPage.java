@@ -16,7 +16,7 @@ final class BoltPage {
     static final int LEAF = 2;
     static final int META = 4;
 
-    /** The flag of a leaf element whose value is a bucket header. */
+    /** The flag that marks a leaf element as a nested bucket: the element's value is a bucket header. */
     static final int BUCKET = 1;
 
     /** The size limit for a key or value. Far more than etcd stores in one request, and small enough for any heap. */
@@ -34,6 +34,8 @@ final class BoltPage {
     }
 
     /**
+     * Creates a page from its first bytes; {@code rest} reads the remainder on demand.
+     *
      * @param name the page's name in error messages
      * @param beginning the first bytes of the page, including at least all element headers
      */

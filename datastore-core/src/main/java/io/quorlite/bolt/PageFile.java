@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads pages of a bbolt file by ID. Not thread-safe. */
 final class PageFile implements Closeable {
-    /** The page sizes to try when searching for the second meta page because the first is invalid. */
+    /**
+     * The page sizes to try if the first meta page is invalid. The second meta page starts one page into the file, so
+     * its offset is then unknown.
+     */
     private static final int[] PAGE_SIZES = {4096, 1 << 14, 1 << 16, 512, 1024, 2048, 1 << 13, 1 << 15};
 
     private final FileChannel channel;

@@ -50,7 +50,9 @@ final class TreeWriter {
     }
 
     private static final class Level {
-        /** The minimum number of children. bbolt fails when it modifies a branch with a single child. */
+        /**
+         * The minimum number of children of a branch page. bbolt fails when it modifies a branch with a single child.
+         */
         private static final int BRANCHES_MIN = 2;
 
         private final PageOutput output;
@@ -67,7 +69,7 @@ final class TreeWriter {
         }
 
         void add(Element element) throws IOException {
-            // with the new element, the next page gets its minimum of elements
+            // Hold back enough elements that the next page, together with the new element, has its minimum number.
             int written = elements.size() + 1 - keptMin;
             if (bytes + element.bytes() > output.pageSize() && written >= keptMin) {
                 write(written);

@@ -27,13 +27,16 @@ import java.util.function.Function;
  * @param parts the appended files in order; empty if there are none
  */
 public record Bundle(long firstBytes, List<Part> parts) {
-    /** The maximum number of SQL databases that a member may have. */
+    /**
+     * The maximum number of files appended to a bundle. Each is an SQL database, so this also limits a member's SQL
+     * databases.
+     */
     public static final int PARTS_MAX = 1_000;
 
     static final int NAME_BYTES_MAX = 255;
     static final long MAGIC = 0x514C42554E444C45L; // QLBUNDLE
     static final int FOOTER_BYTES = 4 + 8 + 4 + 4 + 8;
-    static final int PART_BYTES = 2 + 8 + 4; // excluding the name
+    static final int PART_BYTES = 2 + 8 + 4; // the size of a part's directory entry, excluding the part's name
     static final int BUFFER_BYTES = 1 << 16;
 
     public Bundle {
@@ -41,11 +44,11 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Reads the directory of the parts that follow the file's first {@code firstBytes} bytes. Does not read their
-     * content.
+     * Reads the list of files (parts) that are appended after the first {@code firstBytes} bytes of {@code file}. Does
+     * not read their content.
      *
      * @param end the offset at which the bundle ends; other data may follow in the file
-     * @throws CorruptBundleException if the directory or footer is corrupt or missing
+     * @throws CorruptBundleException if the list or the footer is corrupt or missing
      */
     public static Bundle read(Path file, long firstBytes, long end) throws IOException {
         if (end == firstBytes) {
@@ -112,10 +115,10 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Verifies the checksums of all parts.
+     * Verifies the checksums of all appended files.
      *
-     * @param step called after each chunk
-     * @throws CorruptBundleException if a part is corrupt
+     * @param step called after each chunk, for example to throttle
+     * @throws CorruptBundleException if an appended file is corrupt
      */
     public void verify(Path file, Runnable step) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -126,9 +129,9 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Extracts all parts into synced files and truncates the bundle to its first file. Starts with the last part and
-     * truncates after each one, so that its disk space is free for the next. After an interruption the file is
-     * unusable.
+     * Extracts all appended files (parts) into synced files of their own, and truncates {@code file} to its original
+     * length. Starts with the last part and truncates after each one, so that its disk space is free for the next.
+     * After an interruption, {@code file} is unusable.
      *
      * @param targets maps a part's name to its target file, which is overwritten
      * @param step called after each chunk
@@ -147,9 +150,9 @@ public record Bundle(long firstBytes, List<Part> parts) {
     }
 
     /**
-     * Extracts one part into a synced file, without modifying the bundle.
+     * Extracts the appended file {@code name} to {@code target} and syncs it, without modifying the bundle.
      *
-     * @throws CorruptBundleException if the part is missing or corrupt
+     * @throws CorruptBundleException if the appended file is missing or corrupt
      */
     public void extract(Path file, String name, Path target) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Appends parts to an existing file. The file is not a valid bundle until {@link #finish} is called. Not thread-safe.
+ * Appends other files (parts) to an existing file, making it a {@link Bundle}. The bundle is not valid until
+ * {@link #finish} is called. Not thread-safe.
  */
 public final class BundleWriter implements Closeable {
     private final FileChannel channel;
@@ -27,7 +28,7 @@ public final class BundleWriter implements Closeable {
     }
 
     /**
-     * Appends a part.
+     * Appends {@code content} to the bundle as a named file.
      *
      * @param name must be unique in the bundle
      * @param step called after each chunk
@@ -50,7 +51,10 @@ public final class BundleWriter implements Closeable {
         parts.add(new Part(name, length, (int) crc.getValue()));
     }
 
-    /** Writes the directory and footer and syncs the file. At least one part must have been added. */
+    /**
+     * Writes the list of appended files and the footer, and syncs the bundle. At least one file must have been
+     * appended.
+     */
     public void finish() throws IOException {
         if (parts.isEmpty()) {
             throw new IllegalStateException("cannot finish a bundle without any appended part");

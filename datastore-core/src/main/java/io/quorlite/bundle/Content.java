@@ -6,12 +6,12 @@ import java.nio.channels.FileChannel;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Reads and writes the content of a part in chunks. Stateless. */
+/** Chunked reads and writes of the files that are appended to a {@link Bundle}. Stateless. */
 final class Content {
     private Content() {}
 
     /**
-     * Passes the content of a part to {@code pieces}, chunk by chunk.
+     * Reads one file that is appended to a bundle, and passes its content to {@code pieces} chunk by chunk.
      *
      * @throws CorruptBundleException after the last chunk, if the checksum does not match
      */

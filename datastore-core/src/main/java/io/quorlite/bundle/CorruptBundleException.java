@@ -2,7 +2,9 @@ package io.quorlite.bundle;
 
 import java.io.IOException;
 
-/** Thrown if the appended parts of a bundle are truncated or corrupt. */
+/**
+ * Thrown if the files appended to a {@link Bundle}, such as the SQL databases in a snapshot, are truncated or corrupt.
+ */
 public final class CorruptBundleException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Encodes and decodes the directory of a {@link Bundle}. Stateless. */
+/**
+ * Encodes and decodes a {@link Bundle}'s table of contents: the name, length and checksum of each appended file.
+ * Stateless.
+ */
 final class Directory {
     private Directory() {}
 
-    /** Encodes the directory and the footer. */
+    /** Encodes the end of a bundle: the list of appended files, then the footer. */
     static ByteBuffer encode(long firstBytes, List<Part> parts) {
         int length = parts.stream()
                 .mapToInt(part -> Bundle.PART_BYTES + name(part).length)

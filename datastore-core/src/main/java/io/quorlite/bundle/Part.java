@@ -1,7 +1,7 @@
 package io.quorlite.bundle;
 
 /**
- * A file appended to the first file of a bundle.
+ * One of the files that a {@link Bundle} appends to its base file.
  *
  * @param crc the CRC-32C of the content
  */

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Corrects the commit group counts when a member becomes a single-node cluster. The key-value store counts the commit
- * groups of each SQL database, and that count can be wrong in either direction:
+ * Corrects the stored number of commit groups (SQL transactions that share one log entry) of each SQL database, when a
+ * member is converted to a single-node cluster. The key-value store holds these counts, which can be wrong in either
+ * direction:
  *
  * <ul>
  *   <li>Too low: a killed leader committed groups that its followers had stored, but that had not reached its own log
@@ -31,7 +32,8 @@ final class CommitGroupRecount {
 
     static void run(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
         SortedMap<Long, Long> counted = ClusterReassignment.commitGroupCounts(data.database());
-        if (counted.isEmpty() || !member.hasLog()) { // without a log, the databases come from a backup and are complete
+        if (counted.isEmpty() || !member.hasLog()) {
+            // without a Raft log, the SQL databases come from a backup and are complete
             return;
         }
         SortedMap<Long, Long> had;
@@ -42,7 +44,7 @@ final class CommitGroupRecount {
             }
             had = last.mismatchedCounts();
             if (!logEnds) {
-                // the log is kept and will replay the missing groups
+                // The Raft log is kept, and replaying it will apply the missing commit groups.
                 had.entrySet().removeIf(each -> missingGroups(each, counted) > 0);
             }
         }

@@ -67,7 +67,7 @@ public final class DataDirectory implements AutoCloseable {
         createDurably(root);
         DirectoryLock lock = DirectoryLock.take(root);
         try {
-            DiskSpace.freeSpaceForStart(root); // before anything is written
+            DiskSpace.freeSpaceForStart(root); // must precede any write, because the disk may be full
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = identify(root, configured, settings);
@@ -96,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         DirectoryLock lock = DirectoryLock.take(root);
         try {
-            DiskSpace.freeSpaceForStart(root); // before anything is written
+            DiskSpace.freeSpaceForStart(root); // must precede any write, because the disk may be full
             checkFormat(root);
             checkNotRemoved(root);
             MemberIdentity identity = MemberIdentity.decode(Files.readAllBytes(root.resolve("identity")));
@@ -179,7 +179,7 @@ public final class DataDirectory implements AutoCloseable {
         return root;
     }
 
-    /** Returns the reserve file, whose space is released when the disk is full. */
+    /** Returns the reserve file, a placeholder that is deleted to free space when the disk is full. */
     public SpaceReserve reserve() {
         return new SpaceReserve(root);
     }
@@ -208,13 +208,14 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Marks the lock as about to be released. Later attempts to open the directory report that in their error message.
+     * Marks this directory as being closed. If this process tries to open the directory before the lock is released,
+     * the error says that it is still closing.
      */
     public void closing() {
         lock.closing();
     }
 
-    /** Releases the lock. Nothing may write to the directory afterwards. */
+    /** Releases the directory's exclusive lock. Nothing may write to the directory afterwards. */
     @Override
     public synchronized void close() throws IOException {
         closed = true;
@@ -274,8 +275,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns whether this is an initial member of a cluster whose cluster version is not set yet, as far as this
-     * member knows.
+     * Returns whether this member is one of a new cluster's initial members and has not yet seen the cluster version
+     * (the release whose features all members may use) recorded.
      */
     public boolean isFounding() {
         return founding;
@@ -287,7 +288,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Records that the cluster version is set.
+     * Records in the data directory that the cluster has set its cluster version, which determines the features that
+     * members may use.
      *
      * @param beyondFirst whether the cluster may use features that version 0.1 does not support; if so, 0.1 can no
      *     longer open this directory
@@ -328,7 +330,8 @@ public final class DataDirectory implements AutoCloseable {
         MemberIdentity stored = MemberIdentity.decode(Files.readAllBytes(file));
         requireSame(root, "cluster token", stored.clusterToken(), configured.clusterToken());
         requireSame(root, "member name", stored.name(), configured.name());
-        if (!settings.peers().isEmpty()) { // without configured peers, the stored ones apply
+        if (!settings.peers().isEmpty()) {
+            // if no peers are configured, the peers in the identity file are used unchecked
             requireSame(root, "cluster", describeCluster(stored), describeCluster(configured));
             requireSame(root, "member id", hex(stored.memberId()), hex(configured.memberId()));
         } else if (settings.invitation() != null) {

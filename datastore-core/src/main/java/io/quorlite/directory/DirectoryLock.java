@@ -32,12 +32,16 @@ public final class DirectoryLock implements AutoCloseable {
     private static final String HELD = "held";
     private static final String CLOSING = "closing";
 
-    /** A monitor that all class loaders share, like the system properties. */
+    /**
+     * The monitor that serializes all locking and unlocking in this JVM. It is the {@code Runtime} object, because all
+     * class loaders share that.
+     */
     private static final Object PROCESS = Runtime.getRuntime();
 
     /**
-     * Channels of lock files that this process turned out to hold without a system property, as older builds do.
-     * Closing a channel would release that lock, so one descriptor per file stays open. Guarded by {@link #PROCESS}.
+     * Open channels of lock files that other code in this JVM, such as an older Quorlite in another class loader, had
+     * already locked. Closing such a channel would release the other code's lock, so one channel per file stays open.
+     * Guarded by {@link #PROCESS}.
      */
     private static final Map<String, FileChannel> NEVER_CLOSED = new HashMap<>();
 
@@ -91,7 +95,10 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Marks the lock as about to be released. Later attempts in this process report that in their error message. */
+    /**
+     * Marks the lock as about to be released. If this process tries to take the lock meanwhile, the error says that the
+     * directory is still closing.
+     */
     void closing() {
         synchronized (PROCESS) {
             if (!released) {

@@ -8,16 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A marker file for a database that has diverged from the majority although its checksums are valid. It keeps the
- * database from being used again, even if the member restarts before it has received a snapshot. The marker applies
- * only to the cluster that set it, because a new cluster has no better replica.
+ * A marker file for a database whose content has diverged from the majority of members although its checksums are
+ * valid. It keeps the database from being used again, even if the member restarts before it has received a snapshot.
+ * The marker is ignored after the member has formed a new cluster, in which no other member could supply a snapshot.
  */
 public record DivergedMarker(Path file, String cluster) {
     public static DivergedMarker of(Path database, long clusterId) {
         return new DivergedMarker(DatabaseFiles.sibling(database, ".outvoted"), MemberIdentity.hex(clusterId));
     }
 
-    /** Returns the exception that reports a marked database as diverged. */
+    /** Creates the exception that is thrown for a database that has diverged from the majority of members. */
     public static CorruptDatabaseException exception() {
         return new CorruptDatabaseException("the database has diverged from the majority of members");
     }

@@ -136,8 +136,8 @@ public record MemberIdentity(
     }
 
     /**
-     * Returns this identity as the only member of a new cluster, marked to show that the log and database are not
-     * converted yet.
+     * Returns this member's identity as the only member of the new cluster {@code newClusterId}, with
+     * {@code survivorPending} set because the Raft log and database still belong to the old cluster.
      */
     MemberIdentity ofSurvivor(long newClusterId) {
         Member self = self();
@@ -151,7 +151,10 @@ public record MemberIdentity(
                 true);
     }
 
-    /** Returns this identity marked to show that the log and database have been converted to the new cluster. */
+    /**
+     * Returns this identity with {@code survivorPending} cleared, after the Raft log and database have been converted
+     * to the new single-node cluster.
+     */
     MemberIdentity survivorDone() {
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, address, false);
     }

@@ -26,8 +26,8 @@ public final class NativeLibraries {
     private NativeLibraries() {}
 
     /**
-     * Sets the unpack directory, and creates it if it is missing. Must be called before the first store is opened. Does
-     * not override a system property that is already set.
+     * Sets the directory into which SQLite and Netty unpack their native libraries, and creates it if it is missing.
+     * Must be called before the first store is opened. Does not override a system property that is already set.
      */
     public static void unpackIn(Path directory) throws IOException {
         Path made = createIfMissing(directory.toAbsolutePath());
@@ -39,8 +39,8 @@ public final class NativeLibraries {
     }
 
     /**
-     * Selects an unpack directory that allows execution, unless one is already configured or the temporary directory
-     * allows execution.
+     * Selects a directory for the native libraries of SQLite and Netty that is not mounted {@code noexec}. Does nothing
+     * if a directory is already configured or the JVM's temporary directory allows execution.
      */
     static synchronized void unpackWhereAllowed(Path cache) throws IOException {
         boolean told = PROPERTIES.stream().allMatch(property -> System.getProperty(property) != null);

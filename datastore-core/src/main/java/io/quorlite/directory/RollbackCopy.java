@@ -20,15 +20,15 @@ final class RollbackCopy {
     private static final String DATABASE = "quorlite.db";
 
     /**
-     * The file name of the snapshot record, which states up to which index the database is durable. The record must not
-     * be ahead of the restored database.
+     * The name of the file that holds the Raft snapshot's metadata: the log index up to which the database is durable.
+     * That index must not be ahead of the restored database.
      */
     private static final String SNAPSHOT_RECORD = "snapshot";
 
     private RollbackCopy() {}
 
     /**
-     * Copies the database and the snapshot record.
+     * Copies a stopped member's database and its Raft snapshot metadata, for a later rollback.
      *
      * @param directory the target, which must be empty
      */
@@ -41,8 +41,9 @@ final class RollbackCopy {
     }
 
     /**
-     * Replaces the database with the saved copy. Returns false without changing anything if the log cannot bring the
-     * copy up to date: the log starts after the copy's next index, or ends before the current database's applied index.
+     * Replaces the member's database with the copy saved in {@code directory}. Returns false without changing anything
+     * if replaying the Raft log could not bring the copy up to date: the log starts after the copy's next index, or
+     * ends before the current database's applied index.
      */
     static boolean restore(DataDirectory data, Path directory) throws IOException {
         Path snapshot = directory.resolve(SNAPSHOT_RECORD);
@@ -70,7 +71,7 @@ final class RollbackCopy {
         Path copy = data.staging().resolve("kept.db");
         Files.deleteIfExists(copy);
         Files.copy(directory.resolve(DATABASE), copy);
-        // Restore the snapshot record first: a database that is ahead of its record is a valid state.
+        // Restore the snapshot metadata first: after a crash, a database that is ahead of that metadata is valid.
         if (kept < StoppedMember.recordIndex(data.raft().resolve(SNAPSHOT_RECORD))) {
             if (kept == 0) {
                 DurableFile.delete(data.raft().resolve(SNAPSHOT_RECORD));
@@ -83,8 +84,8 @@ final class RollbackCopy {
     }
 
     /**
-     * Returns the database's applied index, or 0 if the database is unreadable, in which case only the log's content
-     * can be recovered.
+     * Returns the applied index of the database that a rollback would replace. Returns 0 if that database is
+     * unreadable, because it then holds nothing that the rollback could lose.
      */
     private static long applied(DataDirectory data) {
         try {

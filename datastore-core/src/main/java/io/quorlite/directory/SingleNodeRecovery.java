@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts a member into the only member of a new cluster. The steps are repeated after a crash: first the identity,
- * which is the commit point, then the database, then the log. Stateless.
+ * Converts a stopped member into the only member of a new cluster, to recover from quorum loss. Replaces the identity
+ * file first, which is the commit point, then converts the database and the Raft log. After a crash, the next start
+ * repeats the conversion. Stateless.
  */
 final class SingleNodeRecovery {
     private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);
@@ -43,7 +44,7 @@ final class SingleNodeRecovery {
         complete(data, checkpoint);
     }
 
-    /** Completes a conversion that a crash interrupted. Does nothing if none is pending. */
+    /** Completes a conversion to a single-node cluster that a crash interrupted. Does nothing if none is pending. */
     static void complete(DataDirectory data) throws IOException {
         complete(data, step -> {});
     }

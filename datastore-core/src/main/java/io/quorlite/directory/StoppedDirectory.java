@@ -43,10 +43,10 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates the data directory of a new single-node cluster, with the database that {@code filling} supplies. After
-     * an interruption, no member can open the directory.
+     * Creates the data directory of a new single-node cluster, with the database that {@code filling} supplies. If this
+     * is interrupted, no member can open the directory.
      *
-     * @param settings must have no peers and no invitation
+     * @param settings must name neither peers nor a cluster to join
      * @throws IOException if the directory is locked or already contains data
      */
     public static StoppedDirectory create(Path directory, MemberSettings settings, DatabaseSupplier filling)
@@ -72,8 +72,9 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the member's Raft position without changing anything. A killed leader may have applied entries that were
-     * not yet in its own log. Those entries count, because {@link #formNewGroup} keeps them.
+     * Returns the stopped member's term, last log entry, commit index and members, without changing anything. A killed
+     * leader may have applied entries that were not yet in its own log. Those entries count as part of the log, because
+     * {@link #formNewGroup} keeps them.
      *
      * @throws IOException if the log or database is unreadable or corrupt
      */
@@ -106,15 +107,17 @@ public final class StoppedDirectory implements AutoCloseable {
         return applied == null ? 0 : applied.revision();
     }
 
-    /** Returns the system records that the member has applied, or null if they cannot be read. */
+    /**
+     * Returns the system records (cluster metadata) in the stopped member's database, or null if they cannot be read.
+     */
     public @Nullable List<SystemRecord> records() throws IOException {
         return StoreFile.recordsOfStopped(data.database());
     }
 
     /**
-     * Returns the number of log entries after the database's applied index. This is an upper bound on the entries that
-     * other members may never have received: a killed member had not yet written its last second of applied entries to
-     * the database, and replays them at startup.
+     * Returns the number of Raft log entries after the database's applied index. It is an upper bound for the entries
+     * that only this member has. The bound is loose after a kill, because the entries applied in the last second had
+     * not reached the database file.
      */
     public long unappliedEntries() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());

@@ -13,26 +13,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors a member's free disk space, rejects writes before the disk fills up, and maintains the {@link SpaceReserve},
- * all according to {@link SpaceLimits}. Thread-safe.
+ * Monitors a member's free disk space and rejects writes before the disk fills up, at the thresholds of
+ * {@link SpaceLimits}. Also maintains the {@link SpaceReserve}, a file that is deleted to free space when the disk is
+ * full. Thread-safe.
  *
  * <p>Between two polls it counts the bytes of accepted writes, so that a burst cannot overshoot the limit.
  */
 public final class DiskSpace {
-    /** The name of the alarm: etcd's alarm type, followed by the cause. */
+    /** The name of the alarm for a full disk: etcd's alarm type, followed by the cause. */
     public static final String ALARM = "NOSPACE disk";
 
     /** The write amplification: a write goes to the Raft log, SQLite's WAL and the database file. */
     private static final int WRITE_AMPLIFICATION = 3;
 
     /**
-     * The number of polls before the reserve is created, so that a member that is closed right away does not write it.
+     * The number of free-space polls after startup before the reserve file is created, so that a member that is closed
+     * right away does not write the file.
      */
     private static final int POLLS_BEFORE_RESERVE = 10;
 
     /**
-     * The number of polls (one hour) before creating the reserve is retried. A user quota can make free space unusable,
-     * and the reserve must not exhaust that quota repeatedly.
+     * The number of free-space polls (one hour) to wait after creating the reserve file failed. The cause may be a
+     * user's disk quota, which each new attempt would exhaust again.
      */
     private static final int POLLS_BEFORE_RETRY = 36_000;
 
@@ -50,7 +52,8 @@ public final class DiskSpace {
     private volatile DiskStatus status;
     private volatile long reservedBytes;
     private volatile long rejectedWriteBytes; // bytes needed by a rejected write; 0 once they are free
-    private boolean reserveFailureLogged; // maintenance thread only: the failure to create the reserve has been logged
+    // whether a failure to resize the reserve file was logged; maintenance thread only
+    private boolean reserveFailureLogged;
     private volatile int polls;
     private volatile int pollsBeforeReserve = POLLS_BEFORE_RESERVE;
 
@@ -75,7 +78,10 @@ public final class DiskSpace {
         tick();
     }
 
-    /** Releases the reserve in {@code directory} if the disk has too little free space for a member to start. */
+    /**
+     * Empties the reserve file in {@code directory}, a placeholder that only occupies space, if the disk has too little
+     * free space for a member to start.
+     */
     public static void freeSpaceForStart(Path directory) throws IOException {
         Volume volume = Volume.local(directory);
         SpaceReserve reserve = new SpaceReserve(directory);
@@ -92,15 +98,16 @@ public final class DiskSpace {
         return status;
     }
 
-    /** Returns the current size of the reserve file in bytes. */
+    /** Returns the current size in bytes of the reserve file, a placeholder that is emptied when the disk is full. */
     public long reservedBytes() {
         return reservedBytes;
     }
 
     /**
-     * Returns the error message for the client if a write must be rejected, or null if it is accepted.
+     * Checks whether the disk has space for a client's write. Returns the error message if the write must be rejected,
+     * or null if it is accepted.
      *
-     * @param growth the bytes that the write adds; 0 for a write that must be accepted even on a full disk
+     * @param growth the bytes that the write adds; 0 for a write that is accepted even if the disk is nearly full
      */
     public @Nullable String rejectionReason(long growth) {
         DiskStatus now = status;
@@ -113,18 +120,18 @@ public final class DiskSpace {
         if (!now.isFull() && hasSpaceFor(growth)) {
             return null;
         }
-        poll(); // the free space reflects the completed writes by now
+        poll(); // poll again, because writes that have completed are otherwise only estimated
         if (!status.isFull() && hasSpaceFor(growth)) {
             return null;
         }
-        // Cap the demand, so that a write that will never fit does not block other writes forever.
+        // Cap the space waited for, so that a write that will never fit does not keep the disk in state FULL forever.
         rejectedWriteBytes = Math.max(rejectedWriteBytes, Math.min(WRITE_AMPLIFICATION * growth, limits.growthBytes()));
         return "the disk is nearly full; the remaining " + formatBytes(now.freeBytes()) + " is reserved for deletions";
     }
 
     /**
-     * Returns whether {@code bytes} can be used temporarily without affecting the member: it must still accept writes
-     * or, if the disk is already full, requests that free space.
+     * Returns whether temporary files may take {@code bytes} of disk space. Enough must remain for the member to accept
+     * writes or, if the disk is already full, requests that free space.
      */
     public boolean canLend(long bytes) {
         poll();
@@ -133,16 +140,16 @@ public final class DiskSpace {
     }
 
     /**
-     * Returns the bytes available to writes that cannot be rejected, leaving enough for the Raft log and for requests
-     * that free space.
+     * Returns the disk space in bytes that SQL databases may use to apply committed entries, which the member cannot
+     * reject. Excludes the space kept for the Raft log and for requests that free space.
      */
     public long freeBytes() {
         return Math.max(0, status.freeBytes() - limits.releaseReserveBytes());
     }
 
     /**
-     * Returns whether free space is so low that even writes that cannot be rejected must stop. Polls the disk, because
-     * one statement can fill it between two calls of {@link #tick}.
+     * Returns whether the disk is so full that even writes that the member cannot reject, such as applying committed
+     * entries, must stop. Polls the disk, because one SQL statement can fill it between two calls of {@link #tick}.
      */
     public boolean isExhausted() {
         poll();
@@ -173,7 +180,10 @@ public final class DiskSpace {
         poll();
     }
 
-    /** Polls the free space, and updates the status and the reserve. May be called from any thread. */
+    /**
+     * Polls the free disk space, updates the status, and grows or shrinks the reserve file. May be called from any
+     * thread.
+     */
     private synchronized void poll() {
         answered.set(0); // reset first: the poll below includes the completed writes
         try {
@@ -185,7 +195,8 @@ public final class DiskSpace {
             if (status.room() != before.room()) {
                 logLevelChange(before.room(), status);
             }
-            maintainReserve(free); // first, because switching to space-saving mode initially needs some space
+            // before notifying the listener, whose switch to a space-saving mode initially needs some space
+            maintainReserve(free);
             if (status.isFull() != before.isFull()) {
                 onMaintenance(() -> fullListener.accept(status.isFull()));
             }
@@ -239,8 +250,8 @@ public final class DiskSpace {
     }
 
     /**
-     * Releases the whole reserve. Called when the member stops because the disk is full, so that the next start has
-     * some space.
+     * Empties the reserve file, a placeholder that only occupies disk space. Called when the member stops because the
+     * disk is full, so that the next start has some space.
      */
     public void releaseReserve() {
         try {

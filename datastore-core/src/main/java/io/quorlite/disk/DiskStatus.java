@@ -15,11 +15,14 @@ public record DiskStatus(Room room, long freeBytes, long totalBytes) {
         /** Free space is low. All writes are accepted, but an operator should act. */
         SCARCE,
         /**
-         * Only requests that free space and changes to cluster metadata are accepted. Ends automatically when space is
-         * free again.
+         * The disk is nearly full: only requests that free space and changes to cluster metadata are accepted. The
+         * member leaves this level automatically when space is free again.
          */
         FULL,
-        /** Only reads are served, because the reserve is used up too. */
+        /**
+         * The disk is full, and the space of the member's reserve file is used up too. All writes are rejected; reads
+         * are served.
+         */
         NONE
     }
 

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 /** Distinguishes disk-full errors from other errors. */
 public final class FullDisk {
     /**
-     * With less free space, any I/O failure is attributed to a full disk. The operating system's message is unreliable,
-     * because it may be localized.
+     * The free space in bytes below which any I/O failure is attributed to a full disk. The operating system's error
+     * text cannot be used for that, because it may be localized.
      */
     private static final long LEFT_BYTES = 256 << 10;
 
@@ -42,7 +42,7 @@ public final class FullDisk {
                     && Files.isDirectory(directory)
                     && Volume.local(directory).freeBytes() < LEFT_BYTES;
         } catch (IOException e) {
-            return false; // the disk has a different problem
+            return false; // if even the free space cannot be read, the failure is not a full disk
         }
     }
 }

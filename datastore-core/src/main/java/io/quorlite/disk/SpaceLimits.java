@@ -3,19 +3,22 @@ package io.quorlite.disk;
 import io.quorlite.disk.DiskStatus.Room;
 
 /**
- * The free-space thresholds at which a member warns, rejects writes that grow the data, and releases its reserve file.
- * Does no I/O.
+ * The free-space thresholds at which a member warns, rejects writes that grow the data, and shrinks its reserve file (a
+ * placeholder that only occupies disk space). Does no I/O.
  *
  * <p>A failed disk write stops the member, so it must be prevented. Growth stops while there is still space for
- * deletions, compaction and system records, and the reserve is released if other processes use up that space. The
- * missing part of the reserve does not count as free, so releasing it does not change which writes are accepted.
+ * deletions, compaction and cluster metadata. If other processes use up that space, the reserve file is shrunk. Space
+ * released that way does not count as free, so releasing it does not change which writes are accepted.
  *
  * @param growthBytes below this free space, only requests that free space are accepted
  * @param scarceBytes below this free space, the member logs a warning
- * @param reserveBytes the size of the reserve file
+ * @param reserveBytes the full size of the reserve file
  */
 record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
-    /** Enough space for in-flight writes, the start of a new log segment, and a short WAL. */
+    /**
+     * The upper limit of {@code growthBytes}, the free space below which writes that grow the data are rejected. It
+     * suffices for in-flight writes, the start of a new log segment, and a short WAL.
+     */
     private static final long GROWTH_BYTES_MAX = 64L << 20;
 
     private static final long GROWTH_BYTES_MIN = 8L << 20;
@@ -30,17 +33,26 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
         return new SpaceLimits(growth, scarce, totalBytes == Long.MAX_VALUE ? 0 : growth / 2);
     }
 
-    /** Returns the part of the reserve that a running member never releases, because the next start needs it. */
+    /**
+     * Returns the size to which a running member shrinks its reserve file when the disk is full. That remainder is
+     * released only to give the next start some space.
+     */
     long startBytes() {
         return reserveBytes / 4;
     }
 
-    /** Returns the free space below which the reserve is shrunk to {@link #startBytes()}. */
+    /**
+     * Returns the free disk space below which the member frees space by shrinking its reserve file to
+     * {@link #startBytes()}.
+     */
     long releaseReserveBytes() {
         return reserveBytes / 2;
     }
 
-    /** Returns the free space below which all writes stop once the reserve has been shrunk. */
+    /**
+     * Returns the free disk space below which all writes are rejected, if the reserve file has already been shrunk to
+     * free space.
+     */
     long noneBytes() {
         return reserveBytes / 8;
     }

@@ -17,7 +17,10 @@ import java.util.SplittableRandom;
 public class SpaceReserve {
     private static final String NAME = "reserve";
 
-    /** The bytes written per sync. Kept small, because syncs of the Raft log have to wait for it. */
+    /**
+     * The number of bytes appended to the reserve file per fsync. Kept small, because an fsync of the Raft log has to
+     * wait for them.
+     */
     private static final int CHUNK_BYTES = 1 << 20;
 
     /**
@@ -40,9 +43,9 @@ public class SpaceReserve {
     }
 
     /**
-     * Appends one chunk, up to a size of {@code goalBytes}. Does nothing if the complete reserve would leave less than
-     * {@code goalBytes} free. The check is needed because the log and database may be on other disks with more free
-     * space.
+     * Grows the reserve file by one chunk, up to a size of {@code goalBytes}. Does nothing if the complete file would
+     * leave less than {@code goalBytes} free on its own disk, which may be fuller than the disks of the log and
+     * database.
      */
     synchronized void grow(long goalBytes) throws IOException {
         long free = Files.getFileStore(directory).getUsableSpace();
@@ -61,7 +64,7 @@ public class SpaceReserve {
         }
     }
 
-    /** Truncates the reserve to {@code keptBytes}. The released space is free when the method returns. */
+    /** Truncates the reserve file to {@code keptBytes}. The released disk space is free when the method returns. */
     synchronized void shrink(long keptBytes) throws IOException {
         if (bytes() > keptBytes) {
             try (FileChannel channel = open()) {
@@ -71,7 +74,7 @@ public class SpaceReserve {
         }
     }
 
-    /** Releases the whole reserve, and makes later calls of {@link #grow} do nothing. */
+    /** Truncates the reserve file to 0 bytes, and makes later calls of {@link #grow} do nothing. */
     synchronized void releasePermanently() throws IOException {
         released = true;
         shrink(0);

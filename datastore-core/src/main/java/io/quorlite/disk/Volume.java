@@ -17,7 +17,7 @@ public interface Volume {
         Volume of(Path directory) throws IOException;
     }
 
-    /** Returns the size in bytes, which may grow while the member runs. */
+    /** Returns the size of the file system in bytes, which may grow while the member runs. */
     long totalBytes() throws IOException;
 
     /** Returns the number of bytes that this process can still use. */

@@ -45,7 +45,7 @@ public final class DurableFile {
 
     private static void write(Path file, byte[] content, FileAttribute<?>... permissions) throws IOException {
         Path aside = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(aside); // a crash may have left it, with other permissions
+        Files.deleteIfExists(aside); // a crash may have left this temporary file behind, with other permissions
         try (FileChannel channel =
                 FileChannel.open(aside, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions)) {
             ByteBuffer rest = ByteBuffer.wrap(content);

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A comparison of the hashes that members have reported to the leader. The package description gives the rules.
- * Immutable.
+ * A comparison of the data hashes that members have reported to the leader, which finds members whose data has
+ * diverged. The package description gives the rules. Immutable.
  *
  * @param leader the leader's member id
  * @param told the reported hashes by member id, including the leader's; a report stays valid when the member applies
@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param voters the ids of all voters, whether or not they have reported
  */
 public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long> voters) {
-    /** At least two witnesses are required: one member against another proves nothing, even if it is the only voter. */
+    /**
+     * The minimum number of voters whose hashes must agree to prove that another member has diverged. One member
+     * against another proves nothing, even if it is the only voter.
+     */
     private static final int WITNESSES_MIN = 2;
 
     public HashComparison {
@@ -26,7 +29,10 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
         voters = Set.copyOf(voters);
     }
 
-    /** Returns the verdict on the leader's data. */
+    /**
+     * Returns whether the members' hashes confirm the leader's data, show a divergence that cannot be repaired from the
+     * leader, or are inconclusive.
+     */
     public HashVerdict verdict() {
         if (!undecided().isEmpty() || diverged().containsKey(leader)) {
             return HashVerdict.DIFFERENT;
@@ -35,8 +41,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     }
 
     /**
-     * Returns the verdict on the leader's data if some members are corrupt. A member that is corrupt at its start knows one hash only, which
-     * the leader may no longer have. If every voter either agrees with the leader or is corrupt, no voter has better data than the leader.
+     * Returns whether the members' hashes confirm the leader's data, allowing for corrupt members. A member that
+     * started with a corrupt database reports only one hash, which the leader may be unable to compare. The leader's
+     * data is therefore also confirmed if every voter either agrees with the leader or is corrupt.
      *
      * @param corrupt the members that have reported their own database as corrupt
      */
@@ -55,7 +62,7 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
 
     /**
      * Returns the members that are proven to have diverged, each with the first log index at which that is known. The
-     * proof is a majority of voters that are {@link #witnesses} and have another hash at that index.
+     * proof is that a majority of voters, counted by {@link #witnesses}, agree on another hash at that index.
      */
     public SortedMap<Long, Long> diverged() {
         SortedMap<Long, Long> outvoted = new TreeMap<>();
@@ -69,9 +76,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     }
 
     /**
-     * Counts the witnesses against {@code member} that agree with {@code data} at least up to the log index
-     * {@code place}. A witness is a voter that has applied the log independently since a content comparison that
-     * included all voters and {@code member}.
+     * Counts the voters whose hashes are evidence against {@code member} and agree with {@code data} at least up to the
+     * log index {@code place}. A voter counts only if it once had the same stored content as all voters and
+     * {@code member}, and has applied every later entry itself.
      */
     private long witnesses(long member, @Nullable Hashes data, long place) {
         return voters.stream()
@@ -107,8 +114,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     }
 
     /**
-     * Returns whether a divergence at the log index {@code place} is resolved: no undecided difference remains, and at
-     * or after that index the leader agrees with all voters or with a majority of witnesses.
+     * Returns whether a divergence that was seen at the log index {@code place} is resolved. That requires that every
+     * member that still differs is proven wrong, and that at or after that index the leader agrees with all voters or
+     * with a majority as counted by {@link #witnesses}.
      */
     public boolean isSettledBeyond(long place) {
         return undecided().isEmpty()
@@ -117,9 +125,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     }
 
     /**
-     * Returns the largest set of members, including all voters, whose content hashes match at one log index, or an
-     * empty set if there is no such index. Older indexes are considered too, because a lagging or since diverged
-     * learner may match there.
+     * Returns the largest set of members whose hashes of their stored content match at one log index. The set must
+     * include all voters; the result is empty if there is no such index. Older indexes are considered too, because a
+     * learner that lags or has since diverged may match there.
      */
     public Set<Long> membersWithEqualContent() {
         Set<Long> most = Set.of();

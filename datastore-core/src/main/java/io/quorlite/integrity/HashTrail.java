@@ -5,22 +5,29 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A member's hashes at a sample of its applied log indexes: dense for recent entries and increasingly sparse for older
- * ones. Two members therefore find a common index even if one lags far behind. Thread-safe, with a fixed size.
+ * The hashes of a member's data at a sample of its applied log indexes, kept to detect divergence between members. The
+ * sample is dense for recent entries and increasingly sparse for older ones, so two members find a common index even if
+ * one lags far behind. Thread-safe, with a fixed size.
  *
- * <p>The database may be replaced while a comparison is in flight. Callers therefore read the generation,
- * {@link #generation}, before they start, and results for an earlier generation are ignored.
+ * <p>The database may be replaced while a comparison is in flight. Callers therefore read {@link #generation} before
+ * they start, and results for an earlier generation are ignored.
  */
 public final class HashTrail {
-    /** The content hash for an index at which the content cannot be compared. */
+    /**
+     * The value that stands for a missing content hash, at a log index where the stored data cannot be compared between
+     * members.
+     */
     public static final long NO_CONTENT = 0;
 
-    /** The number of log indexes kept per level. */
+    /**
+     * The number of log indexes whose hashes are kept at each sampling level: level 0 samples every index, level 1
+     * every 32nd, and so on.
+     */
     private static final int INDEXES_PER_LEVEL = 32;
 
     /**
-     * The number of levels. Each level's indexes are {@link #INDEXES_PER_LEVEL} times as far apart as the previous level's; the
-     * last level reaches back 33 million entries.
+     * The number of sampling levels. Each level samples log indexes {@link #INDEXES_PER_LEVEL} times as far apart as
+     * the previous level; the last level reaches back 33 million entries.
      */
     private static final int LEVELS = 5;
 
@@ -52,8 +59,8 @@ public final class HashTrail {
     }
 
     /**
-     * Starts a new generation at {@code index}, after the database was replaced or reopened. All earlier hashes and
-     * comparisons are discarded, because the data may have changed.
+     * Discards all recorded hashes and comparisons, increments {@link #generation}, and records {@code hash} at the log
+     * index {@code index}. Called after the database was replaced or reopened, because the data may have changed.
      */
     public synchronized void restart(long index, long hash) {
         for (long[] level : indexes) {
@@ -65,14 +72,19 @@ public final class HashTrail {
         add(index, hash, NO_CONTENT);
     }
 
-    /** Returns the generation, which changes whenever the database is replaced or reopened. */
+    /**
+     * Returns a counter that increases whenever the member's database is replaced or reopened, so that comparisons of
+     * the earlier data can be recognized as stale.
+     */
     public synchronized long generation() {
         return generation;
     }
 
     /**
-     * Records that {@code members}, which include this member, had equal content in generation {@code inLife}. A
-     * recorded superset is kept: it is still true, and a member that is now missing may have diverged since.
+     * Records that a comparison found equal stored content on {@code members}, which include this member. A superset
+     * that was recorded earlier is kept, because it is still evidence against a member that has diverged since.
+     *
+     * @param inLife the {@link #generation} when the comparison started; the call is ignored if it has changed
      */
     public synchronized void compared(long inLife, Set<Long> members) {
         if (inLife == generation && !comparedWith.containsAll(members)) {
@@ -81,8 +93,11 @@ public final class HashTrail {
     }
 
     /**
-     * Marks the data of generation {@code inLife} as diverged. Its hashes are no longer reported, so that no member is
-     * compared with it. Returns false if it was already marked or the generation is no longer current.
+     * Marks this member's data as diverged from the majority. Its hashes are no longer reported, so that no member is
+     * compared with it.
+     *
+     * @param inLife the {@link #generation} when the comparison started
+     * @return false if the data was already marked, or the database has since been replaced or reopened
      */
     public synchronized boolean markDiverged(long inLife) {
         boolean news = inLife == generation && !diverged;
@@ -90,7 +105,7 @@ public final class HashTrail {
         return news;
     }
 
-    /** Returns whether the current data is known to have diverged. */
+    /** Returns whether this member's current database is known to have diverged from the majority. */
     public synchronized boolean isDiverged() {
         return diverged;
     }

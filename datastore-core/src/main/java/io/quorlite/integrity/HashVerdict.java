@@ -5,10 +5,16 @@ package io.quorlite.integrity;
  * order must not change.
  */
 public enum HashVerdict {
-    /** No majority is known to agree with the leader, and there is no undecided difference. */
+    /**
+     * The hash comparison is inconclusive: no majority is known to agree with the leader, but no unexplained difference
+     * between members was found either.
+     */
     UNKNOWN,
 
-    /** A quorum has the same data, or all other voters are corrupt; and every member that differs is known to have diverged. */
+    /**
+     * The leader's data is confirmed: a quorum has the same data, or all other voters are corrupt. Any member whose
+     * hash differs is proven to be the wrong one.
+     */
     SOUND,
 
     /** Members have diverged, and either it is not proven which one is right or the leader is proven wrong. */

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The hashes that a member reports about its data.
+ * The hashes that a member reports about its data, so that the leader can detect divergence.
  *
- * @param byIndex its running hash after some log entries, by log index
- * @param contents its content hash after those of these entries at which the content is comparable
- * @param comparedWith the members, including this one, that once had equal content, provided that this member has
+ * @param byIndex for a sample of log indexes, the running hash of all changes applied up to that index
+ * @param contents the hash of all stored data, at those sampled indexes where members can compare it
+ * @param comparedWith the members, including this one, that once had equal stored data, provided that this member has
  *     applied every entry itself since then; otherwise empty
  */
 public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> contents, Set<Long> comparedWith) {
@@ -26,8 +26,8 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
     }
 
     /**
-     * Returns the log index up to which both members are known to agree, or -1 if they differ or have no index in
-     * common. A running hash covers all earlier entries, so the last common index decides.
+     * Returns the log index up to which these hashes and another member's are known to agree, or -1 if they differ or
+     * have no index in common. Each hash covers all earlier entries, so the last common index decides.
      */
     long equalUpTo(Hashes other) {
         for (Map.Entry<Long, Long> own : byIndex.descendingMap().entrySet()) {
@@ -39,7 +39,7 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
         return -1;
     }
 
-    /** Returns the first log index at which the two members are known to differ, or -1 if there is none. */
+    /** Returns the first log index at which these hashes and another member's differ, or -1 if there is none. */
     long differentFrom(Hashes other) {
         for (Map.Entry<Long, Long> own : byIndex.entrySet()) {
             Long theirs = other.byIndex.get(own.getKey());
@@ -51,7 +51,8 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
     }
 
     /**
-     * Returns whether both members are known to have equal running and content hashes at the log index {@code place}.
+     * Returns whether this member and the member that reported {@code other} had, at the log index {@code place}, equal
+     * hashes of both their applied changes and their stored data.
      */
     boolean hasEqualContentAt(long place, Hashes other) {
         Long hash = byIndex.get(place);

@@ -11,16 +11,22 @@ public final class ResultVote {
 
     /** The decision for a member whose results differ from the leader's. */
     public enum Verdict {
-        /** Too few voters have reported their results. */
+        /** The vote is undecided, because too few voters have reported the hash of their SQL results. */
         OPEN,
-        /** A majority agrees with the leader, or no majority exists. The member installs the leader's snapshot. */
+        /**
+         * The leader's SQL results count, because a majority agrees with them or no majority exists. This member must
+         * install the leader's snapshot.
+         */
         LEADERS,
-        /** A majority agrees with this member, which continues. */
+        /**
+         * This member's SQL results count, because a majority of voters agrees with them. The member keeps its data and
+         * continues.
+         */
         OWN
     }
 
     /**
-     * Returns the decision for this member.
+     * Decides whether this member's or the leader's SQL results count, after their hashes differed.
      *
      * @param own the hash of this member's results; 0 if it has none
      * @param leaders the hash of the leader's results

@@ -25,22 +25,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster's alarms, stored in system records. There are two kinds. A <em>detected</em> alarm, such as a full disk,
- * is published by a member about itself for as long as the condition lasts, and affects only that member. A
- * <em>raised</em> alarm, set by an operator or by the hash check, affects all members until it is cleared. Thread-safe;
- * no method blocks.
+ * The cluster's alarms, stored in the replicated cluster metadata (system records). There are two kinds. A
+ * <em>detected</em> alarm, such as a full disk, is published by a member about itself for as long as the condition
+ * lasts, and affects only that member. A <em>raised</em> alarm, set by an operator or by the check for diverged
+ * members, affects all members until it is cleared. Thread-safe; no method blocks.
  */
 public final class Alarms implements MemberBelongings {
-    /** The limit on raised alarms. It is needed because a client can raise alarms for arbitrary member ids. */
+    /**
+     * The maximum number of explicitly raised alarms. A limit is needed because a client can raise alarms for arbitrary
+     * member ids.
+     */
     public static final int RAISED_MAX = 100;
 
     private static final String RAISED = "alarm/raised/";
     private static final String FOUND = "alarm/found/";
 
-    /** The prefix of the log index in the record of an alarm that the hash check raised. */
+    /** The prefix of the log index at which a member diverged, in the stored value of its {@code CORRUPT} alarm. */
     private static final String DIFFERS = "differs-at-";
 
-    /** The prefix of the heap size that a member publishes with its detected alarms. Earlier releases ignore the word. */
+    /**
+     * The prefix of the heap size that a member stores next to its alarms while its key index nearly fills the heap.
+     * Earlier releases ignore this part of the value.
+     */
     private static final String HEAP = "heap-";
 
     private final Replication replication;
@@ -50,14 +56,17 @@ public final class Alarms implements MemberBelongings {
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
-    /** Creates the alarms of a member that never reports its heap. */
+    /** Creates the alarm registry for a member that never reports being low on heap. */
     public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found) {
         this(replication, records, found, () -> 0);
     }
 
     /**
+     * Creates this member's view of the cluster's alarms.
+     *
      * @param detected supplies the alarms that this member currently detects about itself
-     * @param tightHeapBytes supplies this member's heap size while its key index is near the limit, and 0 otherwise
+     * @param tightHeapBytes supplies this member's heap size while its in-memory key index is near its heap limit, and
+     *     0 otherwise
      */
     public Alarms(
             Replication replication,
@@ -71,7 +80,10 @@ public final class Alarms implements MemberBelongings {
         changed();
     }
 
-    /** Returns all detected and raised alarms known to this member, sorted by type and member id. */
+    /**
+     * Returns all alarms known to this member, both those that members detected about themselves and those raised
+     * explicitly, sorted by type and member id.
+     */
     public List<Alarm> all() {
         long self = replication.status().memberId();
         Stream<Alarm> own = detected.get().stream().map(type -> new Alarm(self, type));
@@ -93,7 +105,10 @@ public final class Alarms implements MemberBelongings {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the smallest heap, in bytes, of the members that report a key index near its limit, or nothing if no member does. */
+    /**
+     * Returns the smallest heap size, in bytes, among the members whose in-memory key index is near its heap limit.
+     * Empty if no member reports that.
+     */
     public OptionalLong smallestTightHeap() {
         return records.list(FOUND).stream()
                 .flatMap(known -> words(known).stream())
@@ -107,7 +122,10 @@ public final class Alarms implements MemberBelongings {
                 .flatMap(known -> types(known).stream().map(type -> new Alarm(memberOf(known), type)));
     }
 
-    /** Returns whether an alarm of this type is raised for any member. Detected alarms do not count. */
+    /**
+     * Returns whether an operator or the divergence check has raised an alarm of this type for any member. Alarms that
+     * members detect about themselves, such as a full disk, do not count.
+     */
     public boolean isRaised(Type type) {
         return raised.contains(type);
     }
@@ -123,8 +141,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Clears (disarms) a raised alarm, and completes with whether the alarm existed. A detected alarm is not affected;
-     * it clears when its cause does.
+     * Clears (disarms) an explicitly raised alarm, and completes with whether the alarm existed. An alarm that a member
+     * detects about itself, such as a full disk, stays until its cause is gone.
      */
     public CompletableFuture<Boolean> clear(Alarm alarm) {
         boolean known = all().contains(alarm);
@@ -145,7 +163,10 @@ public final class Alarms implements MemberBelongings {
                 : records.commit(new SystemTxn(List.of(new Condition(name, 0)), List.of(change)));
     }
 
-    /** Returns the active alarms of {@link #raiseDifference}, as a map from member id to log index. */
+    /**
+     * Returns the members that have a {@code CORRUPT} alarm because their data diverged, as a map from member id to the
+     * log index of the divergence.
+     */
     public SortedMap<Long, Long> differences() {
         SortedMap<Long, Long> differences = new TreeMap<>();
         for (SystemRecord known : records.list(RAISED)) {
@@ -158,8 +179,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Clears an alarm raised by {@link #raiseDifference}, unless an operator has raised it since. Completes with
-     * whether it was cleared.
+     * Clears the {@code CORRUPT} alarm that {@link #raiseDifference} raised for a diverged member, unless an operator
+     * has raised it again since. Completes with whether it was cleared.
      */
     public CompletableFuture<Boolean> clearDifference(long memberId) {
         return !differences().containsKey(memberId)
@@ -171,12 +192,15 @@ public final class Alarms implements MemberBelongings {
                         .orElse(CompletableFuture.completedFuture(false));
     }
 
-    /** Refreshes the cached set of raised alarms. Call it after system records have changed. */
+    /** Refreshes the cached set of raised alarm types. Call it after the replicated cluster metadata has changed. */
     public void changed() {
         raised = raised().map(Alarm::type).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Publishes this member's detected alarms if they have changed. Call it periodically. */
+    /**
+     * Writes the alarms that this member detects about itself, such as a full disk, to the cluster metadata if they
+     * have changed. Call it periodically.
+     */
     public void tick() {
         String name = FOUND + MemberRecords.hex(replication.status().memberId());
         List<String> published = records.get(name).map(Alarms::words).orElse(List.of());

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The access to the replicated system records that this package needs. Thread-safe; no method blocks. */
+/**
+ * Read and write access to the system records: the replicated cluster metadata, stored as named, versioned values.
+ * Thread-safe; no method blocks.
+ */
 public interface ClusterRecords {
     /** Returns the named record as applied on this member, or empty if it does not exist. */
     Optional<SystemRecord> get(String name);

@@ -33,8 +33,10 @@ public final class ClusterVersion {
     private volatile Release current;
 
     /**
-     * @param assumed the version to assume while there is no record. It is {@link Release#THIS} for a member that
-     *     creates a cluster alone, because that member writes the record first and later members read it
+     * Creates a view of the cluster version that {@code records} stores.
+     *
+     * @param assumed the version to assume while none is stored. It is {@link Release#THIS} for a member that creates a
+     *     cluster alone, because that member stores the version before any other member reads it
      */
     public ClusterVersion(ClusterRecords records, Release assumed) {
         this.records = records;
@@ -79,7 +81,10 @@ public final class ClusterVersion {
                         + " s, because not all of its initial members have responded; start them all and retry");
     }
 
-    /** Checks the record directly, because after a read barrier it can be newer than the cached version. */
+    /**
+     * Returns whether the stored cluster version is at least {@code wanted}. Bypasses the cached version, which can
+     * still be stale right after a linearizable read.
+     */
     private boolean isRecorded(Release wanted) {
         return recorded().compareTo(wanted) >= 0;
     }
@@ -90,8 +95,8 @@ public final class ClusterVersion {
     }
 
     /**
-     * Checks that this release can open the cluster's data. Data of every earlier release opens: the rule against skipping a minor
-     * version applies only to members that run side by side, and is enforced by {@code join} and {@code upgrade run}.
+     * Checks that this binary's release can open the cluster's data, which is true unless the cluster version is newer.
+     * Data of any earlier release opens; only {@code join} and {@code upgrade run} forbid skipping a minor version.
      *
      * @throws VersionSkewException if the cluster was finalized to a later release
      */
@@ -116,7 +121,10 @@ public final class ClusterVersion {
         listeners.add(listener);
     }
 
-    /** Rereads the version and notifies the listeners if it changed. Call it after system records have changed. */
+    /**
+     * Rereads the stored cluster version and notifies the listeners if it changed. Call it after the replicated cluster
+     * metadata has changed.
+     */
     public void changed() {
         Release now = recorded();
         if (!now.equals(current)) {
@@ -126,30 +134,33 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns whether the version record exists. A cluster that is still forming has none, nor does one created by
-     * {@link Release#FIRST}.
+     * Returns whether a cluster version is stored in the cluster metadata. None is stored while a new cluster is still
+     * forming, or if release 0.1 created the cluster.
      */
     boolean hasRecord() {
         return known().isPresent();
     }
 
     /**
-     * Returns whether this member created the cluster alone with this release, so that the version is known even
-     * without a record.
+     * Returns whether this member created the cluster alone with this release, so that the cluster version is known
+     * even before it is stored.
      */
     boolean isSoleFounder() {
         return assumed.equals(Release.THIS);
     }
 
-    /** Returns a transaction condition that holds if the version record has not changed since this call. */
+    /**
+     * Returns a condition for a cluster metadata transaction, which holds only if the stored cluster version has not
+     * changed since this call.
+     */
     public SystemTxn.Condition unchanged() {
         return new SystemTxn.Condition(
                 RECORD, records.get(RECORD).map(SystemRecord::version).orElse(0L));
     }
 
     /**
-     * Returns a change that aborts any upgrade finalization in progress. Commit it together with {@link #unchanged}
-     * when admitting a member of an older release.
+     * Returns a cluster metadata change that aborts any attempt in progress to raise the cluster version. Commit it
+     * together with {@link #unchanged} when admitting a member of an older release.
      */
     public static SystemTxn.Change interrupted() {
         return new SystemTxn.Change(VersionPoll.RECORD, null);
@@ -159,7 +170,10 @@ public final class ClusterVersion {
         return new SystemTxn.Change(RECORD, Bytes.utf8(release.toString()));
     }
 
-    /** Returns the version read directly from the records. {@link #current} is updated slightly later. */
+    /**
+     * Returns the cluster version as stored in the cluster metadata, or the assumed version if none is stored. The
+     * cached value of {@link #current} follows slightly later.
+     */
     Release recorded() {
         return known().orElse(assumed);
     }

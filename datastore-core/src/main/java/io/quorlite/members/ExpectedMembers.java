@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * conflict. Thread-safe; no method blocks.
  */
 public final class ExpectedMembers {
-    /** The maximum number of expected members. */
+    /** The maximum number of members that have been added but have not started yet. */
     public static final int EXPECTED_MAX = 10;
 
     private static final String RECORD = "members/expected";
@@ -44,6 +44,8 @@ public final class ExpectedMembers {
     private volatile CompletableFuture<?> inProgress = CompletableFuture.completedFuture(null);
 
     /**
+     * Creates the tracker of members that were added but have not started.
+     *
      * @param automaticRoles whether automatic role management promotes members
      */
     public ExpectedMembers(Replication replication, ClusterRecords records, BooleanSupplier automaticRoles) {
@@ -53,9 +55,10 @@ public final class ExpectedMembers {
     }
 
     /**
-     * The list of expected members as read from the record, for a compare-and-set with {@link #replace}.
+     * The stored list of members that were added but have not started, with its version for a compare-and-set by
+     * {@link #replace}.
      *
-     * @param version the record's version, or 0 if it does not exist
+     * @param version the version of the stored list, or 0 if none is stored
      */
     public record Known(long version, List<ExpectedMember> members) {
         public Optional<ExpectedMember> at(PeerAddress address) {
@@ -78,8 +81,8 @@ public final class ExpectedMembers {
     }
 
     /**
-     * Replaces the list of expected members. Completes with false, and changes nothing, if the record has changed since
-     * {@code before}.
+     * Replaces the stored list of members that were added but have not started. Completes with false, and changes
+     * nothing, if the list has changed since {@code before} was read.
      */
     public CompletableFuture<Boolean> replace(Known before, List<ExpectedMember> after) {
         List<Change> changes = new ArrayList<>();
@@ -94,8 +97,8 @@ public final class ExpectedMembers {
     }
 
     /**
-     * On the leader, adds and promotes expected members that respond, and removes finished ones from the list. Call it
-     * periodically.
+     * On the leader, takes the next step for members that were added before they started: adds a responding member as a
+     * learner, promotes it, or drops it from the list once it has joined. Call it periodically.
      */
     public void tick() {
         Known known = in(records);
@@ -123,7 +126,7 @@ public final class ExpectedMembers {
                 return;
             }
             if (attributes.of(each.id()).joining()) {
-                continue; // the join procedure that admitted it completes the change
+                continue; // this member is joining through the join procedure, which also adds and promotes it
             }
             if (member != null && !mayVoteSoon(member)) {
                 continue; // the promotion would time out and delay later changes
@@ -182,7 +185,10 @@ public final class ExpectedMembers {
                 .toList();
     }
 
-    /** Parses one line. A malformed line is ignored, so that membership management continues. */
+    /**
+     * Parses one line {@code id address learner|voter} of the stored list. Returns empty for a malformed line, so that
+     * membership management continues.
+     */
     private static Optional<ExpectedMember> decoded(String line) {
         String[] words = line.split(" ");
         try {

@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
  * no method blocks.
  */
 public final class FormerMembers {
-    /** The limit on consecutive cleanup transactions. Remaining work waits for the next tick. */
+    /**
+     * The maximum number of consecutive transactions that delete removed members' metadata. Remaining work waits for
+     * the next {@link #tick}.
+     */
     private static final int TRANSACTIONS_MAX = 100;
 
     private static final Logger log = LoggerFactory.getLogger(FormerMembers.class);
@@ -38,6 +41,8 @@ public final class FormerMembers {
     private volatile Set<Long> seen = Set.of();
 
     /**
+     * Creates the cleanup of removed members' metadata.
+     *
      * @param executor continues the cleanup after each commit
      */
     public FormerMembers(Replication replication, ClusterRecords records, Executor executor) {
@@ -52,12 +57,18 @@ public final class FormerMembers {
         due.set(true);
     }
 
-    /** Marks a cleanup check as due. Call it after system records have changed. */
+    /**
+     * Makes the next {@link #tick} check for leftover metadata of removed members. Call it after the cluster metadata
+     * has changed.
+     */
     public void changed() {
         due.set(true);
     }
 
-    /** On the leader, starts a cleanup if the records or the removed members have changed. Call it periodically. */
+    /**
+     * On the leader, starts deleting removed members' metadata if the cluster metadata or the set of removed members
+     * has changed. Call it periodically.
+     */
     public void tick() {
         if (!replication.status().isLeader()) {
             return;
@@ -74,8 +85,8 @@ public final class FormerMembers {
     }
 
     /**
-     * Cleans up after removed members. The future never fails: after an error, a later {@link #tick} on this or the
-     * next leader retries.
+     * Deletes the cluster metadata of removed members. The future never fails: after an error, a later {@link #tick} on
+     * this or the next leader retries.
      */
     public CompletableFuture<Void> clear() {
         return clear(TRANSACTIONS_MAX).exceptionally(failure -> {

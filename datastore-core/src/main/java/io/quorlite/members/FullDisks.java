@@ -24,6 +24,8 @@ public final class FullDisks implements MemberBelongings {
     private volatile boolean majority;
 
     /**
+     * Creates the tracker of members' full disks.
+     *
      * @param full whether this member's disk is full
      */
     public FullDisks(Replication replication, ClusterRecords records, BooleanSupplier full) {

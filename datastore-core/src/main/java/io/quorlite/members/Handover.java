@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands over a member's duties before it stops: first leadership, then its voter role if another member can take it.
- * The request is stored as the member attribute {@code stopping}, which is cleared at the next start. Thread-safe; no
- * method blocks.
+ * The member requests a replacement voter by setting its replicated attribute {@code stopping}, which is cleared at the
+ * next start. Thread-safe; no method blocks.
  */
 public final class Handover {
     private static final Logger log = LoggerFactory.getLogger(Handover.class);
@@ -34,11 +34,14 @@ public final class Handover {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoClock;
 
-    private volatile boolean settled; // the previous run's "stopping" attribute is cleared
+    // whether the "stopping" attribute left by the previous process run has been cleared
+    private volatile boolean settled;
     private volatile boolean settling;
     private volatile boolean handingOver;
 
     /**
+     * Creates the shutdown handover of the member {@code name}.
+     *
      * @param rolesAreKept whether automatic role management is enabled, so that the leader would promote a replacement
      */
     public Handover(
@@ -59,8 +62,8 @@ public final class Handover {
     }
 
     /**
-     * Starts the handover. The future never fails; it completes when the handover is done, no member can take over, or
-     * time is up.
+     * Starts handing this member's leadership and voter role to other members. The future never fails; it completes
+     * when that is done, no member can take over, or {@code longest} has elapsed.
      */
     public CompletableFuture<Void> begin(Duration longest) {
         handingOver = true;
@@ -170,8 +173,8 @@ public final class Handover {
     }
 
     /**
-     * Clears the {@code stopping} attribute left by the previous process run. Call it periodically while a leader is
-     * known.
+     * Clears this member's {@code stopping} attribute, with which the previous process run asked to be replaced as a
+     * voter. Call it periodically while a leader is known.
      */
     public void clearStopping() {
         if (settled || settling || handingOver) {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class InitialVersion {
     /**
-     * The timeout of one version request. A member that has the request in its log but misses two in a row is taken to
-     * run release 0.1.
+     * How long to wait for all members to report their release. A member that is replicating the log but fails to
+     * report twice in a row is assumed to run release 0.1, which never reports.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -43,16 +43,23 @@ final class InitialVersion {
         this.call = call;
     }
 
-    /** Takes the next step, unless one is in progress. Call it repeatedly until the cluster has a version. */
+    /**
+     * Makes one attempt to determine and store the new cluster's version, unless an attempt is in progress. Call it
+     * repeatedly until the cluster has a version.
+     */
     void poll() {
         if ((version.isSoleFounder() || !isAnyMemberUnreachable()) && busy.compareAndSet(false, true)) {
-            // A sole founder has used this release's commands from the start, even if other members have joined since.
+            // A member that created the cluster alone has used this release's commands from the start, so the releases
+            // of members that joined since do not matter.
             CompletableFuture<?> step = version.isSoleFounder() ? setVersion(Release.THIS) : ask();
             var unused = step.whenComplete((done, failure) -> busy.set(false));
         }
     }
 
-    /** Returns whether any member is unreachable. A version request would then only add useless entries to the log. */
+    /**
+     * Returns whether any member is unreachable. Asking all members for their release would then only add useless
+     * entries to the log.
+     */
     private boolean isAnyMemberUnreachable() {
         return replication.progress().stream().anyMatch(member -> member.silentMillis() > RoleView.OFFLINE_MILLIS_MIN);
     }
@@ -77,7 +84,10 @@ final class InitialVersion {
         });
     }
 
-    /** Returns the release that the member reported in response to the current request. Release 0.1 never responds. */
+    /**
+     * Returns the release that {@code member} reported in the current {@link VersionPoll}, or empty if it has not
+     * responded. Release 0.1 never responds.
+     */
     private Optional<Release> answerOf(Member member) {
         return MemberRelease.of(records, member.id())
                 .filter(reported ->

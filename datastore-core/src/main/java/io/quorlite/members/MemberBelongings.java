@@ -11,8 +11,8 @@ import java.util.Set;
 @FunctionalInterface
 public interface MemberBelongings {
     /**
-     * Returns the changes still needed to clean up after the members with the given ids: at most one per record, most
-     * urgent first. Called repeatedly until it returns an empty list.
+     * Returns the changes to the cluster metadata that are still needed to clean up after the given removed members: at
+     * most one per system record, most urgent first. Called repeatedly until it returns an empty list.
      */
     List<SystemTxn.Change> leftOf(Set<Long> formerMembers);
 }

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** Reads and writes the system records that hold member attributes. Thread-safe. */
+/**
+ * Reads and writes members' {@code MemberAttributes}, such as the requested role and failure domain, in the replicated
+ * cluster metadata. Thread-safe.
+ */
 public final class MemberRecords {
     private final ClusterRecords records;
     private final UnreadableRecords unreadable = new UnreadableRecords();
@@ -23,7 +26,7 @@ public final class MemberRecords {
         return String.format(Locale.ROOT, "%016x", memberId);
     }
 
-    /** Returns a member's attributes from the local records, or {@code MemberAttributes.NONE} if it has none. */
+    /** Returns a member's attributes as applied on this member, or {@code MemberAttributes.NONE} if it has none. */
     public MemberAttributes of(long memberId) {
         return records.get(MemberAttributes.recordName(memberId))
                 .map(this::decoded)
@@ -55,7 +58,10 @@ public final class MemberRecords {
         return change(memberId, known -> known.wishing(Role.VOTER));
     }
 
-    /** Decodes the attributes. An unreadable record counts as no attributes, so that role management continues. */
+    /**
+     * Decodes the member attributes stored in {@code record}. An unreadable record counts as no attributes, so that
+     * role management continues.
+     */
     private MemberAttributes decoded(SystemRecord record) {
         return unreadable.tryDecode(record, MemberAttributes::decode).orElse(MemberAttributes.NONE);
     }

@@ -6,17 +6,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A member's version report, stored in its own system record: its release, then a space and the number of the version
- * request that it last responded to.
+ * The release that a member reports running, stored in the cluster metadata as the release, a space and
+ * {@code answered}.
  *
- * @param answered the request number, or 0 if there is none
+ * @param answered the number of the last {@link VersionPoll} request that the member responded to, or 0 if there is
+ *     none
  */
 record MemberRelease(Release release, long answered) {
     static String recordName(long memberId) {
         return "version/member/" + MemberRecords.hex(memberId);
     }
 
-    /** Returns a member's report, or empty if it never reported or the format is unknown. */
+    /**
+     * Returns the release that a member last reported, or empty if it never reported one or the stored format is
+     * unknown.
+     */
     static Optional<MemberRelease> of(ClusterRecords records, long memberId) {
         return records.get(recordName(memberId)).flatMap(MemberRelease::decode);
     }

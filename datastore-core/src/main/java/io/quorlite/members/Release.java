@@ -15,7 +15,8 @@ public record Release(int major, int minor) implements Comparable<Release> {
     public static final Release THIS = new Release(0, 3);
 
     /**
-     * The first release. It records no versions, so a member or cluster without a version record is assumed to run it.
+     * Release 0.1, the first release. It stores no version information, so a member or cluster without a stored version
+     * is assumed to run it.
      */
     public static final Release FIRST = new Release(0, 1);
 

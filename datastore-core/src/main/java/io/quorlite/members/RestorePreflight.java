@@ -16,9 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The preflight check of a restore, which asks all members through system records whether they can load a backup. A
- * member of a release without cluster restore never responds. This shows that restore entries, which it would not
- * understand, must not enter the log. Thread-safe.
+ * The check before an online restore, which asks all members, through the replicated cluster metadata, whether they can
+ * load a backup. A member whose release has no online restore never responds, which reveals that it would not
+ * understand the restore's log entries. Thread-safe.
  */
 public final class RestorePreflight {
     private static final String CALL = "restore/call";
@@ -31,7 +31,7 @@ public final class RestorePreflight {
     private volatile String answered = ""; // the last request handled, to respond only once
 
     /**
-     * A preflight request.
+     * A request that asks every member whether it can load a backup with these properties.
      *
      * @param number unique for each request
      * @param bytes the backup's size
@@ -54,8 +54,10 @@ public final class RestorePreflight {
     }
 
     /**
+     * Creates this member's side of the check before an online restore.
+     *
      * @param obstacle returns the reason why this member cannot load the backup, or an empty string if it can
-     * @param executor writes the responses, because a record listener must not change records itself
+     * @param executor writes the responses, because a listener for metadata changes must not change metadata itself
      */
     public RestorePreflight(
             Replication replication, ClusterRecords records, Function<Request, String> obstacle, Executor executor) {
@@ -65,17 +67,23 @@ public final class RestorePreflight {
         this.executor = executor;
     }
 
-    /** Publishes the request to all members. Completes when it is committed. */
+    /**
+     * Asks all members whether they can load a backup, by storing the request in the cluster metadata. Completes when
+     * the request is committed.
+     */
     public CompletableFuture<Void> call(Request question) {
         return change(Bytes.utf8(question.text()));
     }
 
-    /** Returns whether this is still the current request. Another member's request may have replaced it. */
+    /**
+     * Returns whether {@code question} is still the stored preflight request. A restore that was started on another
+     * member may have replaced it.
+     */
     public boolean isCurrent(Request question) {
         return records.get(CALL).map(RestorePreflight::text).orElse("").equals(question.text());
     }
 
-    /** Deletes the request and its responses. */
+    /** Deletes the preflight request and the members' responses from the cluster metadata. */
     public CompletableFuture<Void> end() {
         return change(null);
     }
@@ -106,7 +114,10 @@ public final class RestorePreflight {
         return answers;
     }
 
-    /** Responds if there is a new request. Call it after system records have changed. */
+    /**
+     * Reports whether this member can load the backup, if a new preflight request has been stored. Call it after the
+     * cluster metadata has changed.
+     */
     public void changed() {
         SystemRecord call = records.get(CALL).orElse(null);
         if (call != null && !text(call).equals(answered)) {
@@ -121,7 +132,7 @@ public final class RestorePreflight {
         SystemTxn.Condition stillAsked = new SystemTxn.Condition(CALL, call.version());
         SystemTxn.Change answer =
                 new SystemTxn.Change(nameOf(replication.status().memberId()), Bytes.utf8(text));
-        // a lost response counts as not responding
+        // If this commit fails, the requester treats this member as not responding.
         var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(answer)));
     }
 

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RoleKeeper {
     /**
-     * The polling interval. An unreachable voter is noticed at most this long after the offline timeout of
-     * {@link RoleView}.
+     * The interval at which the leader checks whether roles must change. It notices an unreachable voter at most this
+     * long after the offline timeout of {@link RoleView}.
      */
     public static final long TICK_MILLIS = 500;
 
@@ -44,12 +44,14 @@ public final class RoleKeeper {
     /** The retry delay while another membership change is in progress. */
     private static final long PAUSE_MILLIS = 250;
 
-    /** The pseudo member id under which the backoff of planning as a whole is stored. */
+    /**
+     * The key in the per-member backoff map under which a pause of all role changes is stored. No member has this id.
+     */
     private static final long PLANNER = 0;
 
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
 
-    /** A member's backoff after a failed change: when it ends, and how long the next one lasts. */
+    /** The backoff of a member whose role change failed: when it ends, and how long the next backoff lasts. */
     private record Backoff(long untilMillis, long nextMillis) {}
 
     private final String name;
@@ -68,10 +70,12 @@ public final class RoleKeeper {
     private boolean leads;
     private long leadsSinceMillis;
     private boolean busy;
-    private boolean again; // another check is due after the current change
+    private boolean again; // whether to check the roles again after the role change in progress
 
     /**
-     * @param configured the configured targets, or null to disable role management
+     * Creates the automatic role manager of one member.
+     *
+     * @param configured the configured numbers of voters and standbys, or null to disable role management
      * @param unrelated tests whether a change failed for a reason unrelated to its member, such as another change in
      *     progress
      * @param executor runs the checks that are triggered from Raft threads
@@ -114,8 +118,8 @@ public final class RoleKeeper {
     }
 
     /**
-     * Returns the effective targets: those in the system record, or else the configured ones. Empty if role management
-     * is disabled.
+     * Returns the target numbers of voters and standbys: those stored in the cluster metadata, or else the configured
+     * ones. Empty if role management is disabled.
      */
     public Optional<RoleTargets> targets() {
         if (configured == null) {
@@ -127,7 +131,7 @@ public final class RoleKeeper {
     }
 
     /**
-     * Schedules a check because state that affects roles has changed. Safe on any thread, even one that holds Raft
+     * Schedules a check of whether any member's role must change. Safe to call on any thread, even one that holds Raft
      * locks.
      */
     public void wake() {
@@ -177,7 +181,9 @@ public final class RoleKeeper {
         }
     }
 
-    /** Starts the next change and returns its future, or returns null if there is nothing to do. */
+    /**
+     * Starts the next role change or leadership transfer and returns its future, or returns null if none is needed now.
+     */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
         List<RoleMember> members = view.members().stream().map(this::considered).toList();
         OptionalLong successor = RolePlanner.successor(members);
@@ -200,7 +206,7 @@ public final class RoleKeeper {
                 .orElseThrow();
         boolean demotesVoter = before == Role.VOTER && change.role() != Role.VOTER;
         if (demotesVoter && isNewLeader() && RolePlanner.lacksReplacementVoter(members, targets)) {
-            return null; // the standby's first response to this new leader may still be in flight
+            return null; // a learner that could replace this voter may just not have responded to the new leader yet
         }
         logDecision(change, before);
         return followed(change.memberId(), make(change, before));
@@ -226,8 +232,8 @@ public final class RoleKeeper {
     }
 
     /**
-     * Adjusts the planner's input: a learner in backoff is not a candidate, and a newly elected leader treats no voter
-     * as offline.
+     * Adjusts a member's state before role planning: a learner whose last role change failed counts as not caught up
+     * during its backoff, and a newly elected leader treats every voter as online.
      */
     private RoleMember considered(RoleMember m) {
         boolean online = m.online() || isNewLeader() && m.role() == Role.VOTER;
@@ -246,9 +252,10 @@ public final class RoleKeeper {
     }
 
     /**
-     * Executes a role change. The role label is written before a demotion and after a promotion. It therefore shows a
-     * demoted member's future role, and marks a joining member as joined only after its promotion. If the attributes
-     * changed concurrently, the change stops and the next check plans again.
+     * Executes a role change: promotes or demotes the member in Raft, and updates the role label (standby or spare) in
+     * its attributes. The label is written before a demotion, so that the member has its new role at once. It is
+     * written after a promotion, because writing it also marks a joining member as joined. If the attributes changed
+     * concurrently, the change stops and the next check plans again.
      */
     private CompletableFuture<?> make(RoleChange change, Role before) {
         long id = change.memberId();

@@ -35,8 +35,8 @@ public final class RoleView {
     private final long offlineMillis;
 
     /**
-     * The index that each joining member must reach: the end of this leader's log when it first saw the member. Keyed
-     * by member id.
+     * By member id, the log index that a joining member must reach to count as caught up: the end of this leader's log
+     * when it first saw the member.
      */
     private final ConcurrentHashMap<Long, Long> goals = new ConcurrentHashMap<>();
 
@@ -56,12 +56,13 @@ public final class RoleView {
     }
 
     /**
-     * Works like {@link #members()}, but counts a member as online only if it responded within the last
-     * {@code heardWithinMillis} ms.
+     * Returns the leader's view of all members, sorted by id, counting a member as online only if it responded within
+     * the last {@code heardWithinMillis} ms. Empty if this member is not the leader.
      */
     public List<RoleMember> members(long heardWithinMillis) {
         List<Member> configured = replication.members();
-        ReplicationStatus status = replication.status(); // read second, so that its log covers this configuration
+        // read after the members, so that its last index includes the entry that added each of them
+        ReplicationStatus status = replication.status();
         List<MemberProgress> progress = replication.progress();
         if (!status.isLeader() || progress.isEmpty()) {
             goals.clear();
@@ -106,8 +107,9 @@ public final class RoleView {
     }
 
     /**
-     * Returns whether a member has caught up. A joining member must also reach its goal index: in a short log it could
-     * lag little and yet have no data.
+     * Returns whether a member's log is close enough to the commit index for a promotion. A joining member must also
+     * reach the index at which the leader's log ended when it first saw the member, because with a short log even an
+     * empty member lags little.
      */
     private boolean hasCaughtUp(MemberProgress progress, boolean joining, ReplicationStatus status) {
         long goal = status.commitIndex() - CAUGHT_UP_LAG_ENTRIES;

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class UnreadableRecords {
     private static final Logger log = LoggerFactory.getLogger(UnreadableRecords.class);
 
-    // last version logged, by record name
+    // The version of each unreadable record that was last logged, by record name.
     private final ConcurrentSkipListMap<String, Long> logged = new ConcurrentSkipListMap<>();
 
     /**

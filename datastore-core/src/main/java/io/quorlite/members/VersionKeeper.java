@@ -25,7 +25,10 @@ public final class VersionKeeper implements MemberBelongings {
 
     private static final int ATTEMPTS_MAX = 5;
 
-    /** The number of ticks to skip after a check found nothing to do. A record change ends the pause early. */
+    /**
+     * The number of {@link #tick} calls to skip after one found nothing to do. A change of the cluster metadata ends
+     * the pause early.
+     */
     private static final int REST_TICKS = 10;
 
     private final Replication replication;
@@ -40,9 +43,11 @@ public final class VersionKeeper implements MemberBelongings {
     private int rest; // used only by the ticking thread
 
     /**
+     * Creates this member's maintainer of the cluster version.
+     *
      * @param founding whether this is an initial member of a cluster that had no version at the last check
      * @param versionListener receives the cluster version, repeatedly
-     * @param random generates request numbers that differ from those of other members
+     * @param random generates {@link VersionPoll} request numbers that differ from those of other members
      */
     public VersionKeeper(
             Replication replication,
@@ -89,12 +94,18 @@ public final class VersionKeeper implements MemberBelongings {
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 
-    /** Makes the next tick run a check. Call it after system records have changed. */
+    /**
+     * Makes the next {@link #tick} recheck the cluster version and this member's reported release. Call it after the
+     * cluster metadata has changed.
+     */
     public void changed() {
         changed = true;
     }
 
-    /** Runs a check if one is due. Call it every {@link #TICK_MILLIS}, on one thread. */
+    /**
+     * Publishes this member's release and advances any pending change of the cluster version; skips most calls while
+     * idle. Call it every {@link #TICK_MILLIS}, on one thread.
+     */
     public void tick() {
         if (rest > 0 && !changed) {
             rest--;
@@ -104,7 +115,10 @@ public final class VersionKeeper implements MemberBelongings {
         rest = poll() ? REST_TICKS : 0;
     }
 
-    /** Publishes this member's release and advances any version request. Returns true if nothing is left to do. */
+    /**
+     * Publishes this member's release, and takes the next step in setting or raising the cluster version. Returns true
+     * if nothing is left to do.
+     */
     private boolean poll() {
         ReplicationStatus status = replication.status();
         long self = status.memberId();
@@ -125,12 +139,18 @@ public final class VersionKeeper implements MemberBelongings {
         return told && version.hasRecord() && !founding.getAsBoolean() && call.isIdle();
     }
 
-    /** Fails the pending version request, because records can no longer be changed. */
+    /**
+     * Fails any pending attempt to raise the cluster version with {@code reason}. Called when this member can no longer
+     * change the cluster metadata.
+     */
     public void stop(Exception reason) {
         call.stop(reason);
     }
 
-    /** Publishes this member's release if its report is outdated. Returns true if the report was already current. */
+    /**
+     * Stores this member's release in the cluster metadata, unless the stored value is current and responds to the
+     * latest {@link VersionPoll} request. Returns true if nothing had to be stored.
+     */
     private boolean publishRelease(long self) {
         MemberRelease told = MemberRelease.of(records, self).orElse(null);
         long asked = VersionPoll.currentNumber(records);

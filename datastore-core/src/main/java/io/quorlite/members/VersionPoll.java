@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises the cluster version to this release once all members confirm that they run it. Earlier reports are no proof,
- * because a member may have been downgraded since. So this class writes a request record with a fresh number, which
- * each member copies into its version report. A member that is too old to know the request does not respond.
- * Thread-safe.
+ * Raises the cluster version to this release once all members confirm that they run it. A release that a member
+ * reported earlier is no proof, because the member may have been downgraded since. So this class stores a request with
+ * a fresh random number in the cluster metadata, and each member reports its release again with that number. A member
+ * of release 0.1 does not respond. Thread-safe.
  */
 final class VersionPoll {
     static final String RECORD = "version/call";
@@ -33,7 +33,7 @@ final class VersionPoll {
     private final AtomicReference<@Nullable Request> current = new AtomicReference<>();
 
     /**
-     * The result of a version request.
+     * The result of asking all members to confirm that they run this release.
      *
      * @param done whether the cluster version is now this release or a later one
      * @param silent the members that did not confirm this release. If empty while {@code done} is false, another member
@@ -60,6 +60,8 @@ final class VersionPoll {
     }
 
     /**
+     * Creates the poll that asks all members for their release.
+     *
      * @param random generates request numbers that differ from those of other members
      */
     VersionPoll(
@@ -75,7 +77,10 @@ final class VersionPoll {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns the number of the current version request, or 0 if there is none. */
+    /**
+     * Returns the random number that identifies the stored request for all members' releases, or 0 if there is no
+     * request.
+     */
     static long currentNumber(ClusterRecords records) {
         return records.get(RECORD).map(VersionPoll::number).orElse(0L);
     }
@@ -85,8 +90,8 @@ final class VersionPoll {
     }
 
     /**
-     * Sends a version request and waits at most {@code patience} for the responses. Joins the request in progress, if
-     * there is one.
+     * Asks all members to confirm that they run this release, and raises the cluster version if they do so within
+     * {@code patience}. If such a request is already in progress, returns its result.
      */
     CompletableFuture<Result> ask(Duration patience) {
         long number = Math.max(1, random.getAsLong() >>> 1);
@@ -112,7 +117,10 @@ final class VersionPoll {
         }
     }
 
-    /** Fails an overdue request while there is no leader. Call it on the same thread as {@link #tick}. */
+    /**
+     * Fails the pending request for the members' releases with {@code NO_LEADER} if it has timed out. Call it instead
+     * of {@link #tick}, on the same thread, while there is no leader.
+     */
     void tickWithoutLeader() {
         Request question = current.get();
         if (question != null && question.step == Step.LISTENING && isOverdue(question)) {
@@ -122,7 +130,10 @@ final class VersionPoll {
         }
     }
 
-    /** Fails the current request. Later requests fail on their own, because their record operations do. */
+    /**
+     * Fails the pending request for the members' releases with {@code reason}. Later requests fail anyway, because the
+     * cluster metadata can no longer be changed.
+     */
     void stop(Exception reason) {
         Request question = current.getAndSet(null);
         if (question != null) {
@@ -130,12 +141,15 @@ final class VersionPoll {
         }
     }
 
-    /** Returns whether no request is in progress. */
+    /** Returns whether this member has no request for the members' releases in progress. */
     boolean isIdle() {
         return current.get() == null;
     }
 
-    /** Checks whether all members have responded, and raises the version if so. Call it periodically, on one thread. */
+    /**
+     * Checks whether all members have confirmed that they run this release, and raises the cluster version if so. Call
+     * it periodically, on one thread.
+     */
     void tick() {
         Request question = current.get();
         if (question == null || question.step != Step.LISTENING) {
@@ -162,8 +176,8 @@ final class VersionPoll {
     }
 
     /**
-     * Returns the transaction that raises the version. It is a no-op if the request or version changed, which the next
-     * tick detects.
+     * Returns the metadata transaction that raises the cluster version to this release. It has no effect if the stored
+     * request {@code call} or the version has changed meanwhile, which the next {@link #tick} detects.
      */
     private SystemTxn raising(SystemRecord call) {
         return new SystemTxn(

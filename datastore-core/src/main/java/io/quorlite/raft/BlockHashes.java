@@ -8,8 +8,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * Hashes of a file's blocks, which let two members find the blocks they have in common. A hash is the first 16 bytes of
- * the SHA-256. A CRC would be unsafe, because the CRC of the whole file cannot detect a collision between block CRCs.
+ * Hashes of a snapshot file's 64 KiB blocks, which let two members find the blocks they have in common and transfer
+ * only the rest. A hash is the first 16 bytes of the SHA-256. CRCs would be unsafe: if two different blocks had the
+ * same CRC, the final CRC check of the whole file would pass too.
  */
 final class BlockHashes {
     static final int BLOCK_BYTES = 1 << 16;

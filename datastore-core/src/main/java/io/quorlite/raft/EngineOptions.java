@@ -6,20 +6,21 @@ import io.quorlite.sofajraft.option.NodeOptions;
 import io.quorlite.sofajraft.option.RaftOptions;
 import io.quorlite.sofajraft.option.ReadOnlyOption;
 
-/** SOFAJRaft's settings. Those that safety depends on are marked. */
+/** Sets SOFAJRaft's options. Comments mark the options that Raft's safety depends on. */
 final class EngineOptions {
     private static final long LOG_MEMORY_BYTES_MAX = 64L << 20;
 
     /**
-     * The InstallSnapshot timeout, in election timeouts. The leader then resends the request, which tells a downloading
-     * member that the snapshot is still needed. Nothing else ends the wait if the request or response is lost.
+     * The InstallSnapshot RPC timeout, in election timeouts. After it the leader resends the request, which tells a
+     * follower that is still downloading that the snapshot is still needed. Without this timeout, a lost request or
+     * response would leave the leader waiting forever.
      */
     private static final int INSTALL_SNAPSHOT_TIMEOUTS = 30;
 
     /**
-     * The number of heartbeats per follower and election timeout. Heartbeats are most of an idle cluster's work.
-     * Followers wait four election timeouts for an unresponsive leader, and detect a dead one by its closed
-     * connections.
+     * The number of heartbeats that the leader sends to each follower per election timeout. Kept low, because
+     * heartbeats are most of an idle cluster's work. That is enough, because followers wait four election timeouts for
+     * a connected leader, and detect a dead one by its closed connections.
      */
     private static final int HEARTBEATS = 5;
 
@@ -32,7 +33,8 @@ final class EngineOptions {
         options.setRaftOptions(raft(electionMillis));
         options.setApplyTaskMode(ApplyTaskMode.NonBlocking); // reject proposals when the queue is full
         options.setDisableCli(true); // safety: all membership changes must go through our checks
-        options.setSnapshotIntervalSecs(0); // triggered by entries, not by time; see Snapshots
+        // no timer: the class Snapshots triggers snapshots by the number of applied entries
+        options.setSnapshotIntervalSecs(0);
         options.setCatchupMargin(1_000);
         options.setEnableMetrics(false);
         // SOFAJRaft requires these URIs, although NodeStorage supplies the actual stores.
@@ -42,7 +44,8 @@ final class EngineOptions {
 
         options.setTimerPoolSize(1);
         options.setRpcProcessorThreadPoolSize(3);
-        options.setRpcConnectTimeoutMs(250); // awaited under the node's lock; our transport returns immediately anyway
+        // SOFAJRaft waits for this under its node lock; our transport returns immediately anyway
+        options.setRpcConnectTimeoutMs(250);
         options.setRpcDefaultTimeout(5_000);
         options.setRpcInstallSnapshotTimeout(INSTALL_SNAPSHOT_TIMEOUTS * electionMillis);
     }

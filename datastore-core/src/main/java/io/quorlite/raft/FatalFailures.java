@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the first fatal error to the replica, which must then stop. Thread-safe. */
+/**
+ * Reports the first fatal error of the Raft layer to the state machine ({@code Replica}), which must then stop.
+ * Thread-safe.
+ */
 final class FatalFailures {
     private static final Logger LOG = LoggerFactory.getLogger(RaftReplication.class);
 
@@ -43,8 +46,8 @@ final class FatalFailures {
     }
 
     /**
-     * Reports later failures to the replica and to {@code engine}, which must not block. Earlier failures are thrown by
-     * the startup code.
+     * Marks startup as finished. From now on, a fatal error is passed to {@code engine}, which must not block, and to
+     * the state machine. Earlier errors are thrown by the startup code instead.
      */
     void started(Consumer<Throwable> engine) {
         afterStart = engine;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader's view of the other members' replication progress. Thread-safe. */
 final class FollowerProgress {
-    /** A member that is unreachable for longer is considered down, not restarting. */
+    /**
+     * The time without a response after which a follower is considered down, not restarting, so that the log is no
+     * longer retained for it.
+     */
     private static final long RESTART_MILLIS_MAX = 60_000;
 
     private final long selfId;
@@ -38,7 +41,7 @@ final class FollowerProgress {
         this.leadership = leadership;
         this.transport = transport;
         this.answers = answers;
-        this.aliveMillis = electionTimeout.toMillis(); // a few heartbeats
+        this.aliveMillis = electionTimeout.toMillis(); // long enough for several heartbeats
     }
 
     /** Returns the progress of each of {@code members}, or an empty list if this member is not the leader. */
@@ -58,7 +61,7 @@ final class FollowerProgress {
         try {
             return new MemberProgress(selfId, node.getLastLogIndex(), 0, false);
         } catch (IllegalStateException e) {
-            return new MemberProgress(selfId, 0, 0, false); // stopping
+            return new MemberProgress(selfId, 0, 0, false); // SOFAJRaft throws this while it is shutting down
         }
     }
 
@@ -82,9 +85,11 @@ final class FollowerProgress {
     }
 
     /**
-     * Returns whether a recently active member has a match index below {@code index}. The member must be connected or
-     * have been sent a snapshot in this term, unless {@code away} is true. Returns false if this member is not the
-     * leader.
+     * Returns whether a follower that responded within the last minute has a match index below {@code index}. Returns
+     * false if this member is not the leader.
+     *
+     * @param away whether disconnected followers count; if false, they count only if they were sent a snapshot in this
+     *     term
      */
     boolean anyBehind(List<Member> members, long index, boolean away) {
         Leadership.View view = leadership.view();

@@ -35,7 +35,7 @@ final class LeaderFailureDetector implements PeerListener {
     private final ElectionBackoff backoff;
     private final ScheduledExecutorService timer;
     private final long staggerMillis;
-    private long watchedTerm; // of the last leader whose connections were lost
+    private long watchedTerm; // the term of the last leader whose connections were lost
 
     LeaderFailureDetector(
             long selfId,
@@ -121,7 +121,10 @@ final class LeaderFailureDetector implements PeerListener {
         return !transport.isConnected(memberId) && !transport.hasInboundConnection(memberId);
     }
 
-    /** Returns this member's position in the election order of the remaining voters, or -1 if it is not a voter. */
+    /**
+     * Returns this member's rank by ID among the voters other than the lost leader, which determines how long it waits
+     * before starting an election. Returns -1 if it is not a voter.
+     */
     private int electionRank(long leaderId) {
         List<Long> voters = membership.current().listPeers().stream()
                 .map(PeerIds::memberId)

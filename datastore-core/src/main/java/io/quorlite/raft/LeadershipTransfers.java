@@ -47,8 +47,8 @@ final class LeadershipTransfers {
      * @param memberId the target; 0 selects the most up-to-date voter that is responding
      */
     CompletableFuture<Void> transfer(long memberId) {
-        // SOFAJRaft becomes the leader before the apply thread reports it. That late report would look like a failed
-        // transfer.
+        // SOFAJRaft becomes the leader before the apply thread reports that. Wait for the report, because during a
+        // transfer it would look as if the transfer had failed.
         if (!node.isLeader() || !leadership.view().leading()) {
             return failed("only the leader can transfer leadership");
         }

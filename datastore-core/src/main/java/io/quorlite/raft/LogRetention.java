@@ -4,14 +4,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delays log compaction while a member that is connected or receiving a snapshot has not reached the last snapshot
- * record. Otherwise that member would need another snapshot, and under load it would never catch up. The delay is
- * limited by entries, bytes, time and free disk space; at a limit the log is compacted and retention starts again.
- * SOFAJRaft compacts only up to the previous record, so the log can grow to twice the limits. Confined to the apply
- * thread.
+ * Delays Raft log compaction while a follower that is connected or receiving a snapshot has not reached the index of
+ * the last Raft snapshot. Otherwise that follower would need another snapshot, and under load it would never catch up.
+ * The delay is limited by entries, bytes, time and free disk space; at a limit the log is compacted and retention
+ * starts again. SOFAJRaft compacts only up to the previous snapshot, so the log can grow to twice the limits. Confined
+ * to the apply thread.
  */
 final class LogRetention {
-    /** Limited because the log keeps a few bytes in memory per entry, and scans all entries when it is opened. */
+    /**
+     * The maximum number of log entries retained for a lagging follower. The log keeps a few bytes in memory per entry,
+     * and scans all entries when it is opened.
+     */
     static final long ENTRIES_MAX = 2_000_000;
 
     static final long BYTES_MAX = 2L << 30;
@@ -43,18 +46,21 @@ final class LogRetention {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns whether a member has not yet reached the index {@code record}. May be called from any thread. */
+    /**
+     * Returns whether another member, connected or not, still needs log entries at or before the index {@code record}.
+     * May be called from any thread.
+     */
     boolean isNeeded(long record) {
         return members.needs(record, true);
     }
 
     /**
-     * Returns whether the next snapshot record, and with it compaction, must be delayed.
+     * Returns whether the next Raft snapshot, and with it log compaction, must be delayed for a lagging follower.
      *
-     * @param record the index of the last snapshot record
-     * @param entries the number of entries applied since that record
+     * @param record the log index of the last snapshot
+     * @param entries the number of entries applied since that snapshot
      * @param bytes the size of those entries
-     * @param away as in {@link FollowerNeeds#needs}
+     * @param away whether to wait for a disconnected follower that may return shortly
      */
     boolean shouldRetain(long record, long entries, long bytes, boolean away) {
         if (entries >= ENTRIES_MAX || bytes >= BYTES_MAX || !members.needs(record, away)) {

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The voting policy for a member whose log ends before its database's applied index. This can happen to a killed
+ * The voting policy for a member whose Raft log ends before its database's applied index. This can happen to a killed
  * leader, which applies entries that its followers have synced while its own disk is still writing. It also happens if
  * a disk loses acknowledged entries.
  *
@@ -24,6 +24,8 @@ final class LostLogTailPolicy implements VotingPolicy {
     private volatile boolean missing;
 
     /**
+     * Creates the policy, which restricts voting only if the database has applied entries beyond {@code lastIndex}.
+     *
      * @param lastIndex the last index of the log; for an empty log, the index before its start
      */
     LostLogTailPolicy(String name, ObservedLogStorage log, Replica replica, long lastIndex) {

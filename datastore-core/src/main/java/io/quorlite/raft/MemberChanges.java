@@ -32,8 +32,8 @@ final class MemberChanges {
     private static final long REACH_MILLIS_MAX = 2_000;
     private static final long CATCH_UP_MILLIS_MAX = 5_000;
     /**
-     * How long to wait for the voters to respond. Equals the time for which a leader tolerates unresponsive but
-     * connected members.
+     * How long a membership change waits for a majority of the new voters to respond. A leader tolerates connected but
+     * unresponsive members for the same time.
      */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
@@ -70,7 +70,10 @@ final class MemberChanges {
                 this::finishInterruptedChanges, FINISH_INTERVAL_MILLIS, FINISH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns whether a change is in progress, so that a joint configuration may require two majorities. */
+    /**
+     * Returns whether a membership change is in progress, in which case a quorum may need majorities of both the old
+     * and the new voters.
+     */
     boolean inProgress() {
         return busy.get() || steps.unanswered() || membership.joint();
     }
@@ -155,8 +158,9 @@ final class MemberChanges {
     }
 
     /**
-     * Finishes changes that a leader change interrupted. Adds members back as learners if they were taken out for a
-     * promotion or demotion, and marks members that were being removed as removed.
+     * Finishes membership changes that a leader change interrupted. A promotion or demotion briefly takes a member out
+     * of the Raft configuration; such a member is added back as a learner. A member whose removal had begun is marked
+     * as removed.
      */
     private void finishInterruptedChanges() {
         engine.endEndlessLease();
@@ -262,7 +266,8 @@ final class MemberChanges {
         } catch (ReplicationException e) {
             if (e.kind() == Kind.MEMBERSHIP) {
                 addBackAsLearner(
-                        memberId, peer); // it did not catch up; after other errors the next leader adds it back
+                        // the member did not catch up; after any other error, the next leader adds it back as a learner
+                        memberId, peer);
             }
             throw e;
         }
@@ -338,7 +343,8 @@ final class MemberChanges {
         } else if (membership.registry().find(memberId) == null) {
             throw refused("the cluster has no member " + MemberIds.text(memberId));
         }
-        recordState(memberId, MembershipState.REMOVED); // from now on its connections are rejected with the reason
+        // from now on, peers reject the member's connections and tell it that it was removed
+        recordState(memberId, MembershipState.REMOVED);
     }
 
     private void requireRemovable(long memberId, PeerId peer) throws ReplicationException, InterruptedException {
@@ -354,9 +360,9 @@ final class MemberChanges {
     }
 
     /**
-     * Checks that a majority of the new voters responds now. A change must also be committed by the new configuration,
-     * and the cluster would otherwise be stuck in joint consensus. Earlier responses do not count, because a member may
-     * have just been stopped.
+     * Checks that a majority of {@code voters}, the voters after a membership change, responds now. Otherwise the new
+     * configuration could not commit the change, and the cluster would be stuck in joint consensus. Earlier responses
+     * do not count, because a member may have just been stopped.
      */
     private void requireMajority(String what, List<PeerId> voters) throws ReplicationException, InterruptedException {
         long asked = System.nanoTime();

@@ -44,15 +44,21 @@ final class MemberRegistry {
     private static final int REMOVED_ANNOUNCED_MAX = 1_000;
     private static final PeerAddress UNKNOWN_ADDRESS = new PeerAddress("unknown", 0);
 
-    /** The registry's entry for one member ID. */
+    /** One member's name, addresses and lifecycle state in the registry. */
     private record Known(Member member, MembershipState standing) {}
 
     private final Path file;
     private final AddressBook book;
     private final TreeMap<Long, Known> known = new TreeMap<>();
-    /** Members as replicated through the log or a snapshot, excluding what comes only from the local configuration. */
+    /**
+     * The members' names and addresses as received through the Raft log or a snapshot, by ID. Excludes data that comes
+     * only from the local configuration.
+     */
     private final TreeMap<Long, Member> replicated = new TreeMap<>();
-    /** IDs that peers reported as removed when connecting. The log entry may arrive much later. */
+    /**
+     * The IDs of members that a peer reported as removed when it connected. The log entry of the removal may arrive
+     * much later.
+     */
     private final Set<Long> reportedRemoved = new HashSet<>();
 
     private boolean closed;
@@ -90,7 +96,10 @@ final class MemberRegistry {
                 && Arrays.equals(data, 0, ENTRY_MAGIC.length, ENTRY_MAGIC, 0, ENTRY_MAGIC.length);
     }
 
-    /** Creates a log entry with all known members plus {@code newcomer}, which learns about the others from it. */
+    /**
+     * Creates a log entry that lists all known members plus the joining member {@code newcomer}, which learns the other
+     * members' addresses from it.
+     */
     synchronized byte[] entryWith(Member newcomer) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
         all.put(newcomer.id(), new Known(withoutRole(newcomer), state(newcomer.id())));
@@ -98,7 +107,8 @@ final class MemberRegistry {
     }
 
     /**
-     * Creates a log entry with only {@code member}'s own data, so that it cannot overwrite newer data of other members.
+     * Creates a log entry that updates the name and addresses of {@code member} only, so that it cannot overwrite newer
+     * data of other members.
      */
     static byte[] entryOf(Member member) {
         return entry(List.of(new Known(withoutRole(member), MembershipState.KNOWN)));
@@ -126,8 +136,8 @@ final class MemberRegistry {
     }
 
     /**
-     * Encodes the message that {@code member} sends on a new connection: its address and the removed members. A peer
-     * that replays the log sees removed members in old configurations, and this message keeps it from dialing them.
+     * Encodes the message that {@code member} sends on a new peer connection: its own address, and the list of removed
+     * members. The list keeps a peer that is replaying old configurations from connecting to removed members.
      */
     synchronized byte[] announcement(Member member) {
         List<Known> told = new ArrayList<>();
@@ -141,9 +151,9 @@ final class MemberRegistry {
     }
 
     /**
-     * Handles the message that a peer sends on a new connection. It is the only way for a member that changed its
-     * address to tell a leader that cannot reach it. The address and the reported removals affect only connections; the
-     * registry itself changes through the log.
+     * Handles the message that a peer sends on a new connection, with its address and the members that it knows to be
+     * removed. This is how a leader learns the new address of a member that it cannot reach. The message affects only
+     * connections; the stored registry changes only through the Raft log.
      */
     synchronized void announced(long id, byte[] introduction) throws IOException {
         for (Known each : decode(introduction)) {
@@ -164,7 +174,7 @@ final class MemberRegistry {
         return removed(id) || reportedRemoved.contains(id);
     }
 
-    /** Adds the address of a joining member to the address book before the log mentions that member. */
+    /** Makes a joining member's address known to the peer transport, before the Raft log mentions that member. */
     void expected(Member newcomer) {
         book.put(newcomer.id(), newcomer.peerAddress());
     }
@@ -198,7 +208,9 @@ final class MemberRegistry {
         }
     }
 
-    /** Stops writing the file, because another process may own the directory from now on. */
+    /**
+     * Stops all further writes to the registry file, because another process may own the data directory from now on.
+     */
     synchronized void close() {
         closed = true;
     }
@@ -233,7 +245,10 @@ final class MemberRegistry {
         return found == null ? null : found.member();
     }
 
-    /** Returns the state of a member ID. An unknown ID also gets the initial state {@code KNOWN}. */
+    /**
+     * Returns the lifecycle state of a member ID. Returns the initial state, {@code KNOWN}, for an ID that is not in
+     * the registry.
+     */
     synchronized MembershipState state(long id) {
         Known found = known.get(id);
         return found == null ? MembershipState.KNOWN : found.standing();

@@ -29,7 +29,8 @@ final class Membership {
     private final @Nullable PeerTransport transport;
     private volatile Configuration current;
     private volatile List<Member> members;
-    private volatile long expected; // a non-member to stay connected to; 0 for none
+    // the ID of a member outside the Raft configuration to stay connected to; 0 for none
+    private volatile long expected;
     private volatile Set<Long> joiningMembers = Set.of(); // joining members to stay connected to
     private final boolean configured;
 
@@ -81,7 +82,10 @@ final class Membership {
                 : newest.members().contains(peer) || newest.oldMembers().contains(peer);
     }
 
-    /** Keeps a connection to a member that is temporarily outside the configuration. Pass 0 for none. */
+    /**
+     * Keeps a connection to a member that is outside the Raft configuration while it is being added, promoted or
+     * demoted. Pass 0 for none.
+     */
     void expect(long memberId) {
         expected = memberId;
         connect();
@@ -156,8 +160,8 @@ final class Membership {
     }
 
     /**
-     * Replaces the initial configuration with the logged one at the applied index. If the log has none up to that
-     * index, uses its newest.
+     * Loads the Raft configuration after the log has been opened: the one in effect at the applied index, or the log's
+     * newest if it has none up to that index.
      */
     private void opened() {
         LoggedConfiguration now = log.configurationAt(replica.appliedIndex());
@@ -178,8 +182,8 @@ final class Membership {
     }
 
     /**
-     * Recomputes the member list at {@code index}, even if the configuration is unchanged, and notifies the replica if
-     * the list differs.
+     * Recomputes the member list at the log index {@code index}, even if the Raft configuration is unchanged, and
+     * notifies the state machine if the list differs.
      */
     void refresh(long index) {
         LoggedConfiguration now = log.configurationAt(index);
@@ -192,7 +196,7 @@ final class Membership {
         setConfiguration(current);
         for (long removed : registry.with(MembershipState.REMOVED)) {
             if (transport != null && !removedBefore.contains(removed)) {
-                // it learns why when it reconnects
+                // The removed member learns of its removal when it tries to reconnect.
                 transport.disconnectInbound(removed, "the member was removed from the cluster");
             }
         }

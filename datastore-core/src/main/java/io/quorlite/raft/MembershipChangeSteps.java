@@ -34,8 +34,8 @@ final class MembershipChangeSteps {
     private final Node node;
     private final Leadership leadership;
     /**
-     * The number of steps that SOFAJRaft has not completed. While it is above 0, a joint configuration may be active or
-     * imminent.
+     * The number of started operations that SOFAJRaft has not completed yet. While it is above 0, a joint configuration
+     * may be active or imminent.
      */
     private final AtomicInteger unanswered = new AtomicInteger();
 
@@ -48,7 +48,11 @@ final class MembershipChangeSteps {
         return unanswered.get() > 0;
     }
 
-    /** Starts {@code step}, and waits until it has completed and {@code effect} is true. */
+    /**
+     * Starts a SOFAJRaft membership operation, and waits until it has succeeded and {@code effect} confirms its result.
+     *
+     * @param what describes the operation in error messages
+     */
     void run(String what, Step step, BooleanSupplier effect) throws ReplicationException, InterruptedException {
         CompletableFuture<Status> answer = new CompletableFuture<>();
         unanswered.incrementAndGet();
@@ -88,7 +92,10 @@ final class MembershipChangeSteps {
         }
     }
 
-    /** Proposes an empty entry and polls until the condition {@code level} holds. Returns false on timeout. */
+    /**
+     * Waits up to {@code millis} for the condition {@code level} to hold, and returns false on timeout. First proposes
+     * an empty log entry, so that followers respond and SOFAJRaft rechecks their progress.
+     */
     boolean await(long millis, BooleanSupplier level) throws InterruptedException {
         proposeEmptyEntry();
         return poll(millis, level);
@@ -104,7 +111,7 @@ final class MembershipChangeSteps {
         return level.getAsBoolean();
     }
 
-    /** Proposes an empty entry. */
+    /** Proposes an empty log entry, which makes SOFAJRaft recheck whether a joining member has caught up. */
     void proposeEmptyEntry() {
         var unused = propose(new byte[0]);
     }

@@ -5,7 +5,10 @@ package io.quorlite.raft;
  * whatever order updates arrive. The ordinals are part of the stored format.
  */
 enum MembershipState {
-    /** The ID has been announced. The member may be in the cluster, be about to join, or have failed to join. */
+    /**
+     * The initial state: the member's ID is in the registry. The member may be in the cluster, be about to join, or
+     * have failed to join.
+     */
     KNOWN,
 
     /**

@@ -31,6 +31,6 @@ record NodeStorage(LogStorage log, RaftMetaStorage votes, SnapshotStorage snapsh
 
     @Override
     public LogEntryCodecFactory createLogEntryCodecFactory() {
-        return LogEntryV2CodecFactory.getInstance(); // required by the engine; our log has its own encoding
+        return LogEntryV2CodecFactory.getInstance(); // required by SOFAJRaft, but unused: our log has its own encoding
     }
 }

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log store wrapper that tracks the configuration entries, which SOFAJRaft does not expose on followers. It also
- * refuses to drop entries that the database has not durably applied. SOFAJRaft's log thread changes it; any thread may
- * query it.
+ * A wrapper of the Raft log store that tracks the configuration entries, which SOFAJRaft does not expose on followers.
+ * It also refuses to drop entries that the database has not durably applied. SOFAJRaft's log thread changes the log;
+ * any thread may query it.
  */
 final class ObservedLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedLogStorage.class);
@@ -39,12 +39,17 @@ final class ObservedLogStorage implements LogStorage {
     private volatile long lastIndex;
     private final long appliedIndex;
     private final long completeIndex;
-    private final Set<Long> recovered = new HashSet<>(); // indexes of configurations; not changed after init
-    private volatile long skippedTo; // the last entry present at startup whose data the database does not need
+    // the indexes of the configuration entries found at startup; not changed after init
+    private final Set<Long> recovered = new HashSet<>();
+    // entries up to this index were applied before startup, so their data need not be read
+    private volatile long skippedTo;
     private volatile @Nullable Thread skipping;
     private Runnable opened = () -> {};
 
     /**
+     * Wraps a log store.
+     *
+     * @param durableIndex the index up to which the database has durably applied the log
      * @param appliedIndex the database's applied index at startup
      * @param completeIndex the index after which entries must still be replayed, which may be below
      *     {@code appliedIndex}
@@ -67,8 +72,9 @@ final class ObservedLogStorage implements LogStorage {
     }
 
     /**
-     * Makes the log return already applied entries without their data to the calling thread, which must be the apply
-     * thread. SOFAJRaft replays those entries one by one at startup, and this avoids reading them from disk.
+     * Makes this log omit the data of entries that were applied before startup, if the calling thread reads them. The
+     * caller must be the apply thread. SOFAJRaft replays those entries one by one at startup, and this avoids reading
+     * them from disk.
      */
     void skipApplied() {
         if (skipping == null) {
@@ -125,7 +131,10 @@ final class ObservedLogStorage implements LogStorage {
         return true;
     }
 
-    /** Wraps the options to record the indexes of the configuration entries that the log recovers. */
+    /**
+     * Returns a copy of {@code options} that also records the index of each configuration entry that the log store
+     * finds while it opens.
+     */
     private LogStorageOptions recordingConfigurations(LogStorageOptions options) {
         ConfigurationManager engines = options.getConfigurationManager();
         LogStorageOptions own = new LogStorageOptions();
@@ -203,7 +212,8 @@ final class ObservedLogStorage implements LogStorage {
             return false;
         }
         if (firstIndexKept > log.getLastLogIndex() + 1) {
-            return reset(firstIndexKept); // an installed snapshot that is ahead of the whole log
+            // an installed snapshot is ahead of the whole log, so the log restarts after it
+            return reset(firstIndexKept);
         }
         return log.truncatePrefix(firstIndexKept);
     }
@@ -229,8 +239,8 @@ final class ObservedLogStorage implements LogStorage {
     }
 
     /**
-     * Returns whether the database has durably applied all entries before {@code firstIndexKept}. False stops the node,
-     * which is intended, because the entries would be lost.
+     * Returns whether the log entries before {@code firstIndexKept} may be discarded, which requires that the database
+     * has durably applied them. If not, SOFAJRaft stops the node, which is better than losing the entries.
      */
     private boolean mayDrop(long firstIndexKept) {
         if (firstIndexKept - 1 <= durableIndex) {
@@ -249,7 +259,8 @@ final class ObservedLogStorage implements LogStorage {
             configurations.tailMap(configuration.index(), true).clear();
             configurations.put(configuration.index(), configuration);
             while (configurations.size() > 1 && configurations.higherKey(configurations.firstKey()) <= durableIndex) {
-                configurations.pollFirstEntry(); // superseded at or before the durable index
+                // a newer configuration at or before the durably applied index has replaced the oldest one
+                configurations.pollFirstEntry();
             }
         }
     }

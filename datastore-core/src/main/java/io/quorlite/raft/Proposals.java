@@ -43,7 +43,7 @@ final class Proposals {
     private final int entryBytesMax;
     private final int entriesMax;
     private final long bytesMax;
-    private int entries; // in flight; guarded by this, as are their bytes
+    private int entries; // the number of in-flight proposals; guarded by this, as is the field bytes
     private long bytes;
 
     Proposals(Node node, Leadership leadership, @Nullable PeerTransport transport, RaftConfig config) {
@@ -68,8 +68,8 @@ final class Proposals {
     }
 
     /**
-     * Handles a forwarded proposal. Runs on the event loop and does not block, because SOFAJRaft rejects proposals if
-     * its queue is full.
+     * Handles a proposal that a follower forwarded to this member as the leader. Runs on a network event loop and does
+     * not block, because SOFAJRaft rejects proposals if its queue is full.
      */
     void proposeFor(byte[] request, PeerReply reply) {
         if (request.length <= Long.BYTES) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a {@link RaftReplication}.
  *
- * @param directory holds the log, the vote and the snapshot record; exclusive to this member
+ * @param directory holds the Raft log, the vote and the snapshot metadata; exclusive to this member
  * @param staging holds snapshots in transit; exclusive to this member, and on the database's file system, because a
  *     snapshot is installed by renaming it
  * @param clusterId peers with another cluster ID are rejected
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param electionTimeout the time allowed for an election; an unresponsive leader with open connections is replaced
  *     after four to eight timeouts
  * @param forwardTimeout the timeout for a proposal or request forwarded to the leader
- * @param logSegmentBytes the size of a log segment; applying four segments' worth of data also triggers a snapshot
- *     record, unless another member still needs the old entries
+ * @param logSegmentBytes the size of a log segment; applying four segments' worth of data also triggers a Raft
+ *     snapshot, unless another member still needs the old entries
  * @param logTailEntries the number of entries retained for followers that lag slightly
- * @param snapshotEntries the number of applied entries between two snapshot records, at which the log can be compacted
+ * @param snapshotEntries the number of applied entries between two Raft snapshots, at which the log can be compacted
  * @param entryBytesMax the maximum size of an entry
  * @param inFlightEntriesMax the maximum number of in-flight proposals on this member
  * @param inFlightBytesMax the maximum total size of in-flight proposals on this member

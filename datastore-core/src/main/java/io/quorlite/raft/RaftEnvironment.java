@@ -9,7 +9,7 @@ import io.quorlite.sofajraft.util.timer.Timer;
 import java.util.function.UnaryOperator;
 
 /**
- * The environment of a member's Raft node, which simulations replace.
+ * The disk, network and timers that a member's Raft node uses. Simulation tests replace them.
  *
  * @param disk stores the log and the vote
  * @param timers wraps the real election, vote and step-down timers

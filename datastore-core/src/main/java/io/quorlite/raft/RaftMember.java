@@ -233,8 +233,8 @@ final class RaftMember {
     }
 
     /**
-     * Creates this member's voting policy. Among other things it denies votes until a configuration is known, because
-     * SOFAJRaft would then vote for any candidate.
+     * Creates the rules that restrict this member's votes beyond SOFAJRaft's. In particular, the member denies all
+     * votes until it knows a Raft configuration, because SOFAJRaft would otherwise vote for any candidate.
      */
     private VotingPolicy votingPolicy() {
         return new VotingPolicy() {
@@ -356,8 +356,8 @@ final class RaftMember {
     }
 
     /**
-     * Encodes a response, or a {@code TOO_LARGE} error if it does not fit in a frame. With a generic error the caller
-     * would retry.
+     * Encodes the leader's response to a forwarded request, or a {@code TOO_LARGE} error if it exceeds the size limit
+     * for messages between members. The transport's generic error would make the caller retry.
      */
     private byte[] encodeIfFits(byte[] answer) {
         byte[] done = PeerResponse.done(answer);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated log, implemented with SOFAJRaft and our own stores and transport. Thread-safe. For settings and
  * safety checks, see {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals} and
- * {@link ReadBarriers}.
+ * {@link ReadBarriers}. It uses these files, in the directories that {@link RaftConfig} names:
  *
  * <pre>
  * directory/log       log segments
@@ -46,12 +46,15 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class RaftReplication implements Replication {
-    /** The frame size limit between members. It is raised if the entry size limit requires that. */
+    /**
+     * The default size limit in bytes for one message (frame) between members. It is raised if the largest allowed log
+     * entry needs more.
+     */
     private static final int FRAME_BYTES = 16 << 20;
 
     /**
-     * The space in a frame beyond its largest entry: for smaller entries batched before it, and for SOFAJRaft's own
-     * fields.
+     * The bytes that a message between members needs in addition to its largest log entry: for smaller entries batched
+     * before that entry, and for SOFAJRaft's own fields.
      */
     private static final int FRAME_OVERHEAD_BYTES = 1 << 20;
 
@@ -81,6 +84,8 @@ public final class RaftReplication implements Replication {
     }
 
     /**
+     * Creates an instance with custom transport settings.
+     *
      * @param transportConfig the settings of the peer connections; unused if the member is not networked
      */
     RaftReplication(RaftConfig config, PeerTransportConfig transportConfig) {
@@ -155,8 +160,9 @@ public final class RaftReplication implements Replication {
     private void prepareDirectories() throws IOException {
         Files.createDirectories(config.directory());
         Files.createDirectories(config.staging());
-        deleteAllBut(SnapshotStagingFile.NAME, config.staging()); // the next download resumes from this file
-        Path former = config.directory().resolve("staging"); // the location in release 0.1
+        // an interrupted snapshot download resumes from this file
+        deleteAllBut(SnapshotStagingFile.NAME, config.staging());
+        Path former = config.directory().resolve("staging"); // the staging directory of release 0.1
         if (Files.isDirectory(former) && !Files.isSameFile(former, config.staging())) {
             deleteAllBut("", former);
             Files.delete(former);

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Implements ReadIndex (Raft dissertation, section 6.4) with SOFAJRaft's heartbeat rounds. One round is in flight at a
  * time, shared by all reads that were waiting when it began. Thread-safe.
  *
- * <p>Two safeguards are added. No round starts before the leader has applied its first entry of the term; this also
- * covers a single-node cluster, where SOFAJRaft contacts no peer and does not check the term. During a membership
- * change, SOFAJRaft would contact only the new configuration, so an empty entry is committed instead, which needs both
- * majorities.
+ * <p>It adds two safeguards to SOFAJRaft. First, no round starts before the leader has applied its first entry of the
+ * term; SOFAJRaft omits that check in a single-node cluster. Second, during a membership change an empty entry is
+ * committed instead of a round, because that needs the majorities of both configurations, while SOFAJRaft would contact
+ * only the new one.
  *
  * <p>A follower requests the read index from the leader it knows, in the term it knows, and shares its requests among
  * reads in the same way.
@@ -82,7 +82,7 @@ final class ReadBarriers {
         });
     }
 
-    /** Fails the rounds in flight after a leader change, because the old leader may never respond. */
+    /** Fails the ReadIndex requests in flight after a leader change, because the old leader may never respond. */
     void leadershipChanged() {
         ReplicationException reason = new ReplicationException(Kind.LEADER_CHANGED, "the leader changed");
         followerRounds.failCurrent(reason);
@@ -92,7 +92,8 @@ final class ReadBarriers {
     private CompletableFuture<Long> followerRound() {
         Leadership.View view = leadership.view();
         if (view.leading()) {
-            return leaderRounds.join(); // elected since the reads arrived, so they join its next leader round
+            // this member became the leader after the reads arrived, so they share its next heartbeat round
+            return leaderRounds.join();
         }
         if (view.leaderId() == 0 || transport == null) {
             return failed(Kind.NO_LEADER, "no leader is known");

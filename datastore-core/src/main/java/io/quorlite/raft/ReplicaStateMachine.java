@@ -35,8 +35,9 @@ import java.util.concurrent.TimeUnit;
  * logs exceptions from callbacks other than {@code onApply}. Every callback therefore catches all errors and stops the
  * node.
  *
- * <p>Entries at or below {@link Replica#completeIndex()} are replayed after a restart, and are skipped. The term of the
- * entry at {@link Replica#appliedIndex()} is compared, to detect a database that does not belong to this log.
+ * <p>After a restart, SOFAJRaft replays entries that were already applied; those at or below
+ * {@link Replica#completeIndex()} are skipped. The term of the log entry at {@link Replica#appliedIndex()} must equal
+ * the database's applied term, which detects a database that does not belong to this log.
  */
 final class ReplicaStateMachine implements StateMachine {
     private static final int BATCH_ENTRIES_MAX = 1_000;
@@ -58,7 +59,7 @@ final class ReplicaStateMachine implements StateMachine {
     private final List<CommittedEntry> batch = new ArrayList<>();
     private final List<Closure> closures = new ArrayList<>();
     private int batchBytes;
-    private long appliedBytes; // since the last call of applied
+    private long appliedBytes; // the size of the entries applied since the last call of applied()
 
     ReplicaStateMachine(
             Replica replica,
@@ -114,8 +115,8 @@ final class ReplicaStateMachine implements StateMachine {
         long index = entries.getIndex();
         byte[] data = bytes(entries.getData());
         if (MemberRegistry.isEntry(data)) {
-            // Apply registry entries even if the database has passed them: it may be a snapshot from a member whose
-            // registry was ahead of ours.
+            // Apply a member registry entry even if the database is already past its index: the database may come from
+            // another member's snapshot, and our registry may still lack the change.
             membership.applyEntry(data);
             data = new byte[0]; // the replica sees an empty entry, like a leader's first entry
         }
@@ -244,8 +245,8 @@ final class ReplicaStateMachine implements StateMachine {
     }
 
     /**
-     * Loads a snapshot record: this member's own at startup, and later a leader's, in which case the downloaded
-     * database is installed.
+     * Loads a Raft snapshot. At startup that is only this member's own snapshot metadata; later it is a leader's
+     * snapshot, whose downloaded database is installed.
      */
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
@@ -259,8 +260,8 @@ final class ReplicaStateMachine implements StateMachine {
             requireDurable(meta);
             replica.logBegins(meta.getLastIncludedIndex());
             if (meta.getLastIncludedIndex() > store.lastIndex()) {
-                // Save the record only now. A record ahead of the database would allow dropping entries that are still
-                // needed.
+                // Save the snapshot metadata only after the database is durable. Otherwise log entries that the
+                // database still needs could be dropped.
                 store.save(meta);
             }
             log.snapshotLoaded(
@@ -279,7 +280,8 @@ final class ReplicaStateMachine implements StateMachine {
                     + ", but the Raft log is compacted up to index " + meta.getLastIncludedIndex()
                     + ": the database was replaced or lost; rebuild this member from its peers");
         }
-        if (meta.getLastIncludedIndex() > store.lastIndex()) { // installed just now
+        if (meta.getLastIncludedIndex() > store.lastIndex()) {
+            // the snapshot was installed just now, so it may not be durable yet
             replica.awaitDone(meta.getLastIncludedIndex());
             log.durablyApplied(replica.persist());
         } else {
@@ -359,7 +361,8 @@ final class ReplicaStateMachine implements StateMachine {
             if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
                 return;
             }
-            // The entry was rejected because of overload or a failed leadership transfer. It is still needed, so retry.
+            // The leader's first entry of the term was rejected because of overload or a failed leadership transfer. It
+            // is still needed, so retry.
             timer.schedule(() -> proposeFirst(term), FIRST_ENTRY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

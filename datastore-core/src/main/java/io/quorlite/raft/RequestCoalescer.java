@@ -5,14 +5,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coalesces concurrent requests into rounds, with one round in flight at a time. A caller that arrives during a round
- * gets the result of the <em>next</em> round, because the current result may predate its request. Thread-safe; the lock
- * is never held while a round starts or completes.
+ * Lets concurrent callers share one execution (a round) of an asynchronous operation, such as ReadIndex, with one round
+ * in flight at a time. A caller that arrives during a round gets the result of the <em>next</em> round, because the
+ * current result may predate its request. Thread-safe; the lock is never held while a round starts or completes.
  */
 final class RequestCoalescer<T> {
     private final Supplier<CompletableFuture<T>> round;
-    private @Nullable CompletableFuture<T> inFlight; // the result of the round in flight
-    private @Nullable CompletableFuture<T> next; // shared by callers that arrived after that round began
+    private @Nullable CompletableFuture<T> inFlight; // the result of the execution in flight
+    // the result of the next execution, shared by the callers that arrived after the current one began
+    private @Nullable CompletableFuture<T> next;
     private boolean running;
 
     RequestCoalescer(Supplier<CompletableFuture<T>> round) {
@@ -36,7 +37,10 @@ final class RequestCoalescer<T> {
         return joined;
     }
 
-    /** Fails the round in flight with {@code reason}, which starts the next round. */
+    /**
+     * Fails the shared operation that is in flight with {@code reason}. The operation is then started again if further
+     * callers are waiting.
+     */
     void failCurrent(Throwable reason) {
         CompletableFuture<T> failed;
         synchronized (this) {
@@ -48,7 +52,8 @@ final class RequestCoalescer<T> {
     }
 
     /**
-     * Starts rounds until one stays in flight or no caller is waiting. Loops, because a round may complete immediately.
+     * Runs the shared operation for the waiting callers, repeating until an execution stays in flight or no caller is
+     * waiting. Loops, because an execution may complete immediately.
      */
     private void runNext() {
         while (true) {

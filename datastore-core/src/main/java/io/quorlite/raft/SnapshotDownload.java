@@ -31,9 +31,9 @@ final class SnapshotDownload {
     /**
      * A completely downloaded snapshot.
      *
-     * @param appliedIndex the highest index that the snapshot is known to contain
+     * @param appliedIndex the highest log index that the snapshot is known to contain
      * @param exact whether the sender reported that index; otherwise the snapshot may contain later entries
-     * @param members as in {@link SnapshotMessages.Opened}
+     * @param members the sender's encoded {@link MemberRegistry}; empty if the sender did not report it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Received(Path file, long appliedIndex, boolean exact, byte[] members) {}
@@ -42,13 +42,16 @@ final class SnapshotDownload {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
     /**
-     * The backoff after a failed download. The leader would retry at once and each failure is logged, while a disk
-     * problem on either side takes longer to fix.
+     * The pause after a failed snapshot download. Without it the leader would trigger a new download at once and flood
+     * the log with failures, although a disk problem on either side takes longer to fix.
      */
     private static final long FAILURE_PAUSE_MILLIS = 10_000;
 
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    /** The shorter stall timeout that applies if another member also offers a snapshot. */
+    /**
+     * The time without progress after which a download is aborted if another member has meanwhile offered a snapshot.
+     * Shorter than the normal stall timeout.
+     */
     private static final long SHORT_STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** Thrown if the download was cancelled, was rejected by the sender, or stalled. */
@@ -73,6 +76,8 @@ final class SnapshotDownload {
     private boolean hashesSupported = true;
 
     /**
+     * Prepares a snapshot download, which {@link #start} begins.
+     *
      * @param offered identifies the sender, and carries the members' addresses, which a joining member may not know
      * @param minIndex the log index that the snapshot must contain
      * @param ended called on the download thread with the snapshot, or with null on failure
@@ -92,8 +97,8 @@ final class SnapshotDownload {
     }
 
     /**
-     * Records which member offered a snapshot last. If it is not this download's sender, the shorter stall timeout
-     * applies.
+     * Records which member most recently offered a snapshot. If that is not the member that this download reads from, a
+     * stalled download is aborted sooner.
      */
     void offeredBy(long memberId) {
         otherSenderAvailable = memberId != source;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * HASHES  snapshot ID (8) offset (8) length (4)   -> the {@link BlockHashes} of that range
  * </pre>
  *
- * Responses are wrapped in an {@link PeerResponse}. Release 0.1 neither sends nor reads the applied index and the members,
+ * Responses are wrapped in a {@link PeerResponse}. Release 0.1 neither sends nor reads the applied index and the members,
  * and does not support HASHES.
  */
 final class SnapshotMessages {
@@ -35,9 +35,9 @@ final class SnapshotMessages {
     private SnapshotMessages() {}
 
     /**
-     * The response to OPEN: a snapshot that is ready to be read.
+     * The sender's response to a request to open a snapshot, which describes a snapshot that is ready to be downloaded.
      *
-     * @param appliedIndex the last entry in the snapshot; 0 if the sender does not report it
+     * @param appliedIndex the last log entry in the snapshot; 0 if the sender does not report it
      * @param members the encoded {@link MemberRegistry} as of that entry or later; empty if the sender does not report
      *     it
      */

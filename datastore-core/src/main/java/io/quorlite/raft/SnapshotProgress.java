@@ -25,7 +25,8 @@ public record SnapshotProgress(long bytes, long totalBytes) {
     }
 
     /**
-     * Returns the size that the download announced, or 0 if the download is complete or the size is just being written.
+     * Returns the total snapshot size that a running download wrote to the staging directory. Returns 0 if the download
+     * is complete or is just writing that value.
      */
     private static long announced(Path staging) throws IOException {
         try {

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     private static final long CLOSE_MILLIS_MAX = 5_000;
     private static final long POLL_SECONDS = 60;
-    /** How long an unused staging file is kept, so that an interrupted download can resume from it. */
+    /** How long an unused, partly downloaded snapshot file is kept, so that a later download can resume from it. */
     private static final long LEFTOVER_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     /**
      * A pending request to install a snapshot, from a leader or from this member itself.
      *
-     * @param ownCounts whether the request is also satisfied if the local database has already applied {@code index}
+     * @param ownCounts whether no download is needed if the local database has already applied {@code index}
      */
     private record PendingRequest(SnapshotUri offered, long index, boolean ownCounts, PendingInstall turn) {}
 
@@ -46,7 +46,8 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     private boolean closed;
     private long usedNanos = System.nanoTime();
     private CompletableFuture<Void> deletion =
-            CompletableFuture.completedFuture(null); // deletion of the staging file; no download starts meanwhile
+            // the deletion of the partly downloaded file; no download starts until it completes
+            CompletableFuture.completedFuture(null);
 
     SnapshotReceiver(Replica replica, SnapshotDownload.Context context, FatalFailures failures) {
         this.replica = replica;
@@ -92,7 +93,7 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             }
         }
         if (replaced != null) {
-            replaced.turn().requestRetry(); // the new request supersedes it
+            replaced.turn().requestRetry(); // the new install request supersedes the one that was waiting
         }
         proceed();
     }
@@ -108,7 +109,8 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             if (!isSatisfied(next)) {
                 ready = null;
                 SnapshotDownload begun = new SnapshotDownload(next.offered(), next.index(), context, this::ended);
-                begun.start(); // start first: if no thread can be created, the next request retries
+                // start before assigning the field, so that the next request retries if no thread can be created
+                begun.start();
                 download = begun;
                 return;
             }
@@ -130,8 +132,8 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             download = null;
             ready = received;
             if (received == null || (waiting != null && waiting.ownCounts() && received.exact())) {
-                // The leader's request may be stale: the leader may have compacted its log past this snapshot, which
-                // its next request will show.
+                // Make the leader resend its InstallSnapshot request, which may be stale: the leader may have compacted
+                // its log past the downloaded snapshot meanwhile.
                 asked = waiting;
                 waiting = null;
             }
@@ -151,7 +153,7 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
         synchronized (this) {
             installing = false;
             if (ready != null && !Files.exists(ready.file())) {
-                ready = null; // the file has become the database
+                ready = null; // the downloaded file was renamed and is now the database
                 context.staged().resetProgress();
             }
         }
@@ -159,8 +161,8 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     }
 
     /**
-     * Deletes the staging file if it has been unused for {@code nanos}. Deletes outside the lock, because a large file
-     * takes long and requests on the event loop wait for that lock.
+     * Deletes the downloaded snapshot file if it has been unused for {@code nanos}. Deletes outside this object's lock,
+     * because deleting a large file is slow and the network event loop also takes that lock.
      */
     void deleteUnusedFor(long nanos) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -235,7 +237,7 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             running = download;
             deleting = deletion;
         }
-        deleting.join(); // another process may own the directory after close
+        deleting.join(); // wait for the deletion, because another process may own the directory after close
         if (running != null) {
             running.cancel();
             running.join(CLOSE_MILLIS_MAX);

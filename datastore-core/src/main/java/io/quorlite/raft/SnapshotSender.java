@@ -109,8 +109,8 @@ final class SnapshotSender {
     }
 
     /**
-     * Unregisters {@code member} from all other snapshots and deletes those that become unused. A member downloads one
-     * snapshot at a time.
+     * Unregisters {@code member} as a reader of all snapshots except {@code copy}, and deletes those that become
+     * unused. A member downloads one snapshot at a time.
      */
     private void releaseOtherSnapshots(long member, Snapshot copy) {
         for (Snapshot other : List.copyOf(snapshots.values())) {
@@ -122,7 +122,8 @@ final class SnapshotSender {
 
     private Snapshot suitableSnapshot(long leastIndex) {
         for (Snapshot copy : snapshots.values()) {
-            // A snapshot still being created is suitable, because the database is at or past every snapshot record.
+            // A snapshot that is still being created will reach the requested index, because the database is never
+            // behind the index that an InstallSnapshot request names.
             if (!copy.ready || copy.appliedIndex >= leastIndex) {
                 return copy;
             }
@@ -139,7 +140,8 @@ final class SnapshotSender {
             DatabaseCopy info = replica.copyTo(copy.file);
             long length = Files.size(copy.file);
             int crc = crcOf(copy.file);
-            // as of the snapshot's index or later, because entries reach the registry first
+            // The member list is at least as new as the snapshot, because entries are applied to it before the
+            // database.
             byte[] members = registry.encoded();
             owner.execute(() -> {
                 lastFailure = null;

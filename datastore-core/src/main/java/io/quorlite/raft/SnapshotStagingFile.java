@@ -17,10 +17,13 @@ import java.util.BitSet;
  */
 class SnapshotStagingFile {
     static final String NAME = "received";
-    /** The file that holds the snapshot's expected size, in decimal, while the download is incomplete. */
+    /** The name of the file that holds the snapshot's expected size, in decimal, while the download is incomplete. */
     static final String LENGTH = "received.length";
 
-    /** After a download, 1/{@code FREE_SHARE} of the snapshot's size must remain free. */
+    /**
+     * The divisor for the disk space that must remain free after a snapshot download: at least 1/{@code FREE_SHARE} of
+     * the snapshot's size.
+     */
     private static final int FREE_SHARE = 16;
 
     private final Path staging;
@@ -64,7 +67,10 @@ class SnapshotStagingFile {
         Files.deleteIfExists(staging.resolve(LENGTH));
     }
 
-    /** Publishes the snapshot's size for {@link SnapshotProgress}. */
+    /**
+     * Writes the snapshot's total size to a file in the staging directory, so that other processes can report the
+     * download's progress ({@link SnapshotProgress}).
+     */
     void publishLength(long length) throws IOException {
         Files.writeString(staging.resolve(LENGTH), Long.toString(length));
     }
@@ -105,7 +111,10 @@ class SnapshotStagingFile {
         DurableFile.syncDirectory(staging);
     }
 
-    /** Returns the blocks from {@code offset} to {@code end} that match the given {@link BlockHashes}. */
+    /**
+     * Returns which blocks of the local file, from {@code offset} to {@code end}, match the sender's
+     * {@link BlockHashes} and so need not be downloaded.
+     */
     static BitSet matchingBlocks(FileChannel channel, long offset, long end, byte[] hashes) throws IOException {
         BitSet same = new BitSet();
         int blocks = Math.min(hashes.length / BlockHashes.BYTES, BlockHashes.count(end - offset));

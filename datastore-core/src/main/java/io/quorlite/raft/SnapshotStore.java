@@ -16,8 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SOFAJRaft's snapshot storage. It stores only a {@link SnapshotRecord}; the data is the database, which another member
- * downloads using a URI {@code quorlite:<member>:<SnapshotMeta in hex>:<list of members in hex>}. Thread-safe.
+ * SOFAJRaft's snapshot storage. It stores only the snapshot's metadata ({@link SnapshotRecord}); the data is the
+ * database, which another member downloads using a URI {@code quorlite:<member>:<SnapshotMeta in hex>:<list of members
+ * in hex>}. Thread-safe.
  *
  * <p>The URI includes the members because a joining member may not know the sender's address yet.
  */
@@ -25,8 +26,8 @@ final class SnapshotStore implements SnapshotStorage {
     /** Provides the snapshots that have been downloaded from other members. */
     interface Downloads {
         /**
-         * Returns the downloaded snapshot to install for a record at {@code index}, or null if the local database has
-         * already applied that index.
+         * Returns the downloaded database to install for a Raft snapshot at the log index {@code index}, or null if the
+         * local database has already applied that index.
          */
         @Nullable Received received(long index);
     }
@@ -53,13 +54,16 @@ final class SnapshotStore implements SnapshotStorage {
         this.failures = failures;
     }
 
-    /** Returns the index of the snapshot record, or 0 if there is none. */
+    /** Returns the last log index that the newest Raft snapshot includes, or 0 if there is no snapshot. */
     long lastIndex() {
         SnapshotMeta meta = latest;
         return meta == null ? 0 : meta.getLastIncludedIndex();
     }
 
-    /** Writes the record. The database must already be durable up to the record's index. */
+    /**
+     * Durably stores the metadata of a new Raft snapshot. The database must already be durable up to the snapshot's
+     * index.
+     */
     void save(SnapshotMeta meta) throws IOException {
         SnapshotRecord.write(file, meta);
         latest = meta;
@@ -79,7 +83,7 @@ final class SnapshotStore implements SnapshotStorage {
     }
 
     @Override
-    // SOFAJRaft copies only the record, so there is nothing to throttle
+    // SOFAJRaft copies only the snapshot's metadata, so there is nothing to throttle.
     public void setSnapshotThrottle(@Nullable SnapshotThrottle throttle) {}
 
     @Override
@@ -115,7 +119,8 @@ final class SnapshotStore implements SnapshotStorage {
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
             Received copy = copies.received(meta.getLastIncludedIndex());
             if (copy != null && copy.members().length > 0) {
-                registry.merge(copy.members()); // registry entries up to the snapshot's index will not be replayed
+                // the log entries that changed the member list up to the snapshot's index will not be replayed
+                registry.merge(copy.members());
             }
             registry.merge(offered.members());
             return new FinishedCopier(new RecordReader(meta, copy == null ? null : copy.file()));
@@ -153,7 +158,9 @@ final class SnapshotStore implements SnapshotStorage {
         }
     }
 
-    /** Provides a snapshot record and, if it came from another member, the downloaded database file. */
+    /**
+     * SOFAJRaft's view of a snapshot: its metadata and, if it came from another member, the downloaded database file.
+     */
     final class RecordReader extends SnapshotReader {
         private final SnapshotMeta meta;
         private final @Nullable Path copy;
@@ -205,7 +212,10 @@ final class SnapshotStore implements SnapshotStorage {
         public void close() {}
     }
 
-    /** Writes the snapshot record when SOFAJRaft requests it, which is after the database has been made durable. */
+    /**
+     * Writes a snapshot's metadata when SOFAJRaft requests it, which is after the database has been made durable. There
+     * are no data files to write.
+     */
     private final class RecordWriter extends SnapshotWriter {
         @Override
         public boolean init(@Nullable Void options) {

@@ -5,8 +5,8 @@ import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
 import java.util.HexFormat;
 
 /**
- * The URI in a leader's InstallSnapshot request: the sender's ID, the snapshot record, and an encoded
- * {@link MemberRegistry}.
+ * The URI in a leader's InstallSnapshot request: the sender's ID, the snapshot's metadata ({@code record}), and an
+ * encoded {@link MemberRegistry}.
  *
  * <pre>
  * quorlite:SOURCE:RECORD:MEMBERS    RECORD and MEMBERS in hexadecimal
@@ -21,6 +21,8 @@ record SnapshotUri(long source, byte[] record, byte[] members) {
     }
 
     /**
+     * Parses the URI of an InstallSnapshot request.
+     *
      * @throws IllegalArgumentException if {@code uri} is malformed
      */
     static SnapshotUri parse(String uri) {

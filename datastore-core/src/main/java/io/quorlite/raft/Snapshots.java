@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Decides when to write a snapshot record, and makes the database durable for it on {@code worker}, never on the apply
- * thread.
+ * Decides when to take a Raft snapshot, which allows log compaction. Taking one means syncing the database, on
+ * {@code worker} and never on the apply thread, and then writing the snapshot's metadata (the snapshot record).
  *
- * <p>SOFAJRaft compacts the log up to the <em>previous</em> record, so the log always keeps the entries between two
- * records. Records are therefore at least as far apart as the log tail that followers may need, unless that tail
- * exceeds {@link #INTERVAL_SEGMENTS} log segments. A {@link LogRetention} delays a record while a member needs the entries
+ * <p>SOFAJRaft compacts the log up to the <em>previous</em> snapshot, so the log always keeps the entries between two
+ * snapshots. They are therefore at least as far apart as the log tail that followers may need, unless that tail exceeds
+ * {@link #INTERVAL_SEGMENTS} log segments. A {@link LogRetention} delays a snapshot while a follower needs the entries
  * that it would drop.
  */
 final class Snapshots {
@@ -41,10 +41,13 @@ final class Snapshots {
     private final long intervalEntries;
     private final long intervalBytes;
     private final LogRetention retention;
-    private volatile boolean held; // written by the apply thread
-    private long newestRecord; // as last seen by the apply thread, which owns this field and the next
+    private volatile boolean held; // whether compaction is delayed for a lagging follower; written by the apply thread
+    private long newestRecord; // the newest snapshot's index; this field and the next belong to the apply thread
     private long bytesSince;
-    /** Set while a record or a compaction is in progress. Two records in quick succession would drop the log tail. */
+    /**
+     * Set while a Raft snapshot or a log compaction is in progress. Two snapshots in quick succession would drop the
+     * recent entries that are kept for lagging followers.
+     */
     private final AtomicBoolean saving = new AtomicBoolean();
 
     private volatile long lastTryNanos = System.nanoTime() - RETRY_NANOS;
@@ -71,7 +74,8 @@ final class Snapshots {
     }
 
     /**
-     * Starts a snapshot record if one is due. Called on the apply thread after each batch.
+     * Starts a Raft snapshot if enough entries or bytes have been applied since the last one. Called on the apply
+     * thread after each batch.
      *
      * @param bytes the size of the entries applied since the last call
      */
@@ -83,8 +87,9 @@ final class Snapshots {
         bytesSince += bytes;
         long entriesSince = index - newestRecord;
         boolean longEnough = entriesSince >= intervalEntries;
-        // A disconnected member does not delay a record that is due by entry count (10,000). It does delay one that is
-        // due only by size (256 MiB), which at full load comes within seconds, sooner than a restart.
+        // A disconnected follower does not delay a snapshot that is due by entry count (10,000). It does delay one that
+        // is due only by size (256 MiB), because at full load that size is reached within seconds, before the follower
+        // could restart.
         if (!longEnough && bytesSince < intervalBytes) {
             held = false;
         } else if (System.nanoTime() - lastTryNanos >= RETRY_NANOS) {
@@ -97,7 +102,10 @@ final class Snapshots {
         }
     }
 
-    /** Requests a record, unless another one has followed {@code record} since the apply thread found it due. */
+    /**
+     * Asks SOFAJRaft to take a snapshot, unless one has already been taken after the snapshot at the log index
+     * {@code record}.
+     */
     private void saveAfter(long record) {
         if (store.lastIndex() == record) {
             node.snapshot(status -> saving.set(false));
@@ -108,7 +116,8 @@ final class Snapshots {
 
     /** Returns whether log compaction is currently delayed because a member needs the entries. */
     boolean isHeld() {
-        return held && retention.isNeeded(store.lastIndex()); // held is stale if no entries were applied since
+        // the field alone can be stale, because it is updated only when entries are applied
+        return held && retention.isNeeded(store.lastIndex());
     }
 
     /** Handles SOFAJRaft's request for a snapshot at the applied index {@code index}. Called on the apply thread. */
@@ -134,8 +143,8 @@ final class Snapshots {
                     durable,
                     index);
         }
-        // A leader may have applied entries that its own log is still writing. A record past the end of the log would
-        // prevent a restart.
+        // A leader may have applied entries that its own log is still writing. A snapshot index past the end of the log
+        // would prevent a restart.
         for (long waited = 0; log.durableLastIndex() < index; waited += POLL_MILLIS) {
             if (waited > LOG_SYNC_MILLIS_MAX || failures.failed()) {
                 return new Status(RaftError.EAGAIN, "the Raft log is not yet durable up to index %d", index);
@@ -176,7 +185,7 @@ final class Snapshots {
             if (tailEntries == 0 && applied == before && applied > 0) {
                 compactToRecord(done);
             } else {
-                done.complete(null); // the log holds only the tail that must be retained
+                done.complete(null); // the log holds only the recent entries that are kept for lagging followers
             }
             return;
         }
@@ -192,8 +201,8 @@ final class Snapshots {
     }
 
     /**
-     * Compacts the log up to the newest record. SOFAJRaft does that if a snapshot is requested when there are no new
-     * entries.
+     * Compacts the log up to the newest Raft snapshot instead of the previous one. SOFAJRaft does that if a snapshot is
+     * requested when there are no new entries.
      */
     private void compactToRecord(CompletableFuture<Void> done) {
         long record = store.lastIndex();
@@ -202,7 +211,10 @@ final class Snapshots {
                 status -> worker.execute(() -> awaitCompaction(record + 1, done)));
     }
 
-    /** Requests a snapshot record. If another one is in progress, retries until {@code endNanos}. */
+    /**
+     * Asks SOFAJRaft to take a snapshot and passes the result to {@code then}. If another snapshot is in progress,
+     * retries until {@code endNanos}.
+     */
     private void snapshot(long endNanos, Consumer<Status> then) {
         node.snapshot(status -> {
             if (status.getRaftError() == RaftError.EBUSY && System.nanoTime() - endNanos < 0) {

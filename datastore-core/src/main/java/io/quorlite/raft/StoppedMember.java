@@ -34,6 +34,8 @@ public final class StoppedMember {
     private final List<Member> initialMembers;
 
     /**
+     * Creates offline access to the Raft files in {@code directory}.
+     *
      * @param self this member, with the ID used in its log and registry
      */
     public StoppedMember(Path directory, Member self, List<Member> initialMembers) {
@@ -56,7 +58,10 @@ public final class StoppedMember {
         }
     }
 
-    /** Returns the index of the snapshot record in {@code file}, or 0 if the file does not exist. */
+    /**
+     * Returns the last log index that the Raft snapshot metadata in {@code file} includes, or 0 if the file does not
+     * exist.
+     */
     public static long recordIndex(Path file) throws IOException {
         SnapshotMeta found = SnapshotRecord.read(file);
         return found == null ? 0 : found.getLastIncludedIndex();
@@ -76,8 +81,8 @@ public final class StoppedMember {
     }
 
     /**
-     * Reads the application's entries after {@code index}, skipping empty, configuration and registry entries.
-     * Read-only.
+     * Passes the state machine's log entries after {@code index} to {@code reader}. Skips the Raft layer's own entries:
+     * empty ones, configurations and member list updates. Read-only.
      */
     public void read(long index, EntryReader reader) throws IOException {
         try (Opened opened = openReadOnly()) {
@@ -182,7 +187,7 @@ public final class StoppedMember {
         return MemberRegistry.open(directory.resolve("members"), new AddressBook(), self, initialMembers);
     }
 
-    /** The opened log, vote store and snapshot record. */
+    /** A stopped member's opened Raft files: its log, its term and vote, and its snapshot metadata. */
     private final class Opened implements AutoCloseable {
         final SegmentedLogStorage log;
         final VoteStore votes;

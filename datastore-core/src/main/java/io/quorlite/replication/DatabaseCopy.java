@@ -3,7 +3,7 @@ package io.quorlite.replication;
 /**
  * The description of a database snapshot: a consistent copy of the database.
  *
- * @param appliedIndex the index of the last entry that it contains
- * @param bytes its size
+ * @param appliedIndex the index of the last log entry that the snapshot contains
+ * @param bytes the snapshot's size
  */
 public record DatabaseCopy(long appliedIndex, long appliedTerm, long bytes) {}

@@ -17,9 +17,9 @@ public interface Replica {
     long appliedTerm();
 
     /**
-     * Returns the index up to which every part of the state has all entries. The log delivers the entries after it,
-     * even those at or below {@link #appliedIndex()}, because after a crash one part may lag behind another. Callable
-     * from any thread.
+     * Returns the log index up to which all of the replica's databases have applied every entry. After a crash, an SQL
+     * database may lag behind the key-value store, so this can be below {@link #appliedIndex()}. The log delivers all
+     * entries after this index. Callable from any thread.
      */
     default long completeIndex() {
         return appliedIndex();
@@ -53,8 +53,8 @@ public interface Replica {
     void membersChanged(List<Member> members);
 
     /**
-     * Waits until all parts of the state have finished the entries up to the applied index {@code index}. Called before
-     * {@link #persist} if durability must reach that index.
+     * Waits until all of the replica's databases, including those that apply entries asynchronously, have applied the
+     * entries up to {@code index}. Called before {@link #persist} if durability must reach that index.
      */
     default void awaitDone(long index) {}
 
@@ -74,8 +74,8 @@ public interface Replica {
 
     /**
      * Replaces the database with the snapshot file {@code copy}, which has been fully received, verified against its
-     * checksum and synced. The replacement is durable on return. Its applied index may be higher than the snapshot
-     * record's.
+     * checksum and synced. The replacement is durable on return. Its applied index may be higher than the index in the
+     * leader's InstallSnapshot request.
      */
     void install(Path copy) throws IOException;
 

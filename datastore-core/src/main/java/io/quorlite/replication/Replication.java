@@ -82,7 +82,7 @@ public interface Replication extends AutoCloseable {
     boolean announce();
 
     /**
-     * Saves a snapshot record and compacts the log, dropping entries that the database has durably applied and that no
+     * Takes a Raft snapshot and compacts the log, dropping entries that the database has durably applied and that no
      * slightly lagging follower needs. This happens automatically as the log grows; the method is for operators and
      * tests.
      *

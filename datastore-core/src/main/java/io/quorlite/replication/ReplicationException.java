@@ -12,9 +12,9 @@ public final class ReplicationException extends Exception {
         NOT_LEADER,
         /** The leader changed while the call was in progress. */
         LEADER_CHANGED,
-        /** A bounded queue is full. */
+        /** The operation was rejected because a queue or a limit on in-flight requests is full. */
         OVERLOADED,
-        /** There was no response in time. */
+        /** The operation timed out before it got a response. */
         TIMEOUT,
         /** The entry is larger than {@link Replication#entryBytesMax()}. */
         TOO_LARGE,

@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's metadata about a member, stored in the system record {@link #recordName} as {@code name=value} lines.
- * Unknown lines are ignored. Immutable.
+ * A member's attributes for role assignment, stored as {@code name=value} lines in the cluster metadata under
+ * {@link #recordName}. Unknown lines are ignored. Immutable.
  *
  * @param failureDomain the member's failure domain, such as a rack or zone; empty if unknown
  * @param weight of two candidates for a role, the one with the lower weight is preferred
  * @param label the member's role while it is not a voter: standby or spare
- * @param wish the role that an operator pinned; null if the planner decides
+ * @param wish the role that an operator assigned (pinned); null if the role is chosen automatically
  * @param joining whether the member has not yet been assigned its first role
  * @param draining whether an operator wants the member to be neither a voter nor the leader
  * @param stopping whether the member is shutting down gracefully; cleared at its next start
@@ -35,29 +35,38 @@ public record MemberAttributes(
 
     public static final String RECORD_PREFIX = "member/";
 
-    /** The default attributes of a member that has no record. */
+    /** The default attributes of a member for which none are stored. */
     public static final MemberAttributes NONE = new MemberAttributes("", 0, Role.SPARE, null, false, false, false);
 
     public static String recordName(long memberId) {
         return RECORD_PREFIX + String.format(Locale.ROOT, "%016x", memberId);
     }
 
-    /** Returns a copy with the non-voter role {@code newLabel} and {@code joining} cleared. */
+    /**
+     * Returns a copy in which the member's role as a non-voter (standby or spare) is {@code newLabel}, and the member
+     * no longer counts as joining.
+     */
     public MemberAttributes labelled(Role newLabel) {
         return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping);
     }
 
-    /** Returns a copy with {@code stopping} set to {@code now}. */
+    /** Returns a copy in which {@code now} says whether the member is shutting down gracefully. */
     public MemberAttributes stopping(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, now);
     }
 
-    /** Returns a copy with {@code draining} set to {@code now}. */
+    /**
+     * Returns a copy in which {@code now} says whether an operator wants the member to be neither a voter nor the
+     * leader.
+     */
     public MemberAttributes draining(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, now, stopping);
     }
 
-    /** Returns a copy with the pinned role {@code newWish}; null removes the pin. */
+    /**
+     * Returns a copy in which an operator has fixed the member's role to {@code newWish}. Null lets the role be chosen
+     * automatically again.
+     */
     public MemberAttributes wishing(@Nullable Role newWish) {
         return new MemberAttributes(failureDomain, weight, label, newWish, joining, draining, stopping);
     }

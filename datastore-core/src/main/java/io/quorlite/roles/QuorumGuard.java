@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * must be online and caught up to form a majority. Does no I/O.
  */
 public final class QuorumGuard {
-    /** The operation on a member that is checked. */
+    /** An operation on a member that could cost the cluster its quorum. */
     public enum Action {
         /** The member is removed from the cluster. */
         REMOVE("removing", false),
@@ -19,13 +19,19 @@ public final class QuorumGuard {
         DEMOTE("demoting", false),
         /** The member is stopped temporarily and remains a voter. */
         STOP("stopping", true),
-        /** The other members reject the member's connections, but it counts as a voter until it is removed. */
+        /**
+         * The member's certificates are revoked. The other members then reject its connections, but it counts as a
+         * voter until it is removed.
+         */
         SHUT_OUT("revoking the certificates of", true);
 
         private final String verb;
         private final boolean counted;
 
         /**
+         * Creates an action.
+         *
+         * @param verb names the action in messages
          * @param counted whether the member still counts toward the quorum size afterwards
          */
         Action(String verb, boolean counted) {
@@ -43,9 +49,9 @@ public final class QuorumGuard {
     }
 
     /**
-     * Returns an operator message that explains why the action is unsafe and suggests a safe alternative, or empty if
-     * the action is allowed. Does not check whether the member is the leader. The member of a single-node cluster may
-     * be stopped.
+     * Checks whether removing, demoting or stopping a member would lose the quorum. Returns a message for the operator
+     * with the reason and a safe alternative, or empty if the action is allowed. Does not check whether the member is
+     * the leader. The member of a single-node cluster may be stopped.
      *
      * @param names maps member IDs to names
      */

@@ -4,8 +4,11 @@ package io.quorlite.roles;
 public enum Role {
     /** A member that votes and counts toward the quorum. */
     VOTER,
-    /** A learner that is preferred for promotion to voter. */
+    /** A learner that is kept ready to replace a voter, and is preferred over spares for promotion. */
     STANDBY,
-    /** A learner that is promoted only after comparable standbys. */
+    /**
+     * A learner beyond the target number of standbys. It is promoted to voter only if no equally suitable standby is
+     * available.
+     */
     SPARE
 }

@@ -1,8 +1,8 @@
 package io.quorlite.roles;
 
 /**
- * The next role change that the planner wants. Assigning a joining member its current role only clears its joining
- * state.
+ * A role change that {@link RolePlanner} has chosen. If {@code role} is a joining member's current role, the change
+ * only marks that member as joined.
  *
  * @param reason an explanation for logs and operators
  */

@@ -3,10 +3,10 @@ package io.quorlite.roles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The planner's input for one member.
+ * One member's state, from which {@link RolePlanner} chooses role changes.
  *
  * @param role the current role
- * @param wish the role that an operator pinned; null if the planner decides
+ * @param wish the role that an operator assigned (pinned); null if the role is chosen automatically
  * @param leader whether the member is the leader
  * @param online whether the member has recently responded to the leader
  * @param caughtUp whether its lag is small enough that it would not delay commits as a voter

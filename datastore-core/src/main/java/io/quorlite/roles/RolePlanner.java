@@ -37,7 +37,10 @@ public final class RolePlanner {
     private final RoleTargets targets;
     private final List<RoleMember> members;
     private final List<RoleMember> voters;
-    /** The voters that should stay: online, not draining, and not pinned to another role. */
+    /**
+     * The voters that should remain voters: they are online, are not being drained or stopped, and no operator has
+     * assigned them another role.
+     */
     private final List<RoleMember> fitVoters;
     /** The non-voters that are eligible for promotion. */
     private final List<RoleMember> candidates;
@@ -67,8 +70,8 @@ public final class RolePlanner {
     }
 
     /**
-     * Returns the target of a leadership transfer if the leader is draining, or is pinned to a non-voter role that it
-     * can take only as a follower. Returns empty if the leader may stay or no other voter is suitable.
+     * Returns the voter to transfer leadership to, if the leader is being drained or stopped, or an operator has
+     * assigned it a non-voter role. Returns empty if the leader may stay or no other voter is suitable.
      */
     public static OptionalLong successor(List<RoleMember> members) {
         Optional<RoleMember> leader =
@@ -118,7 +121,10 @@ public final class RolePlanner {
                 : promote(best, unfit, "only " + fitVoters.size() + " of " + votersWanted + " voters are available");
     }
 
-    /** Demotes a surplus voter, starting with those that are offline, draining or pinned to another role. */
+    /**
+     * Returns the demotion of a surplus voter, or null if there is none. Prefers voters that are offline, are being
+     * drained, or were assigned another role by an operator.
+     */
     private @Nullable RoleChange demoteTooMany() {
         RoleChange unfit = demoteUnfit(m -> true);
         if (unfit != null) {
@@ -150,8 +156,8 @@ public final class RolePlanner {
     }
 
     /**
-     * Promotes a candidate if that evens out the failure domains. A later step then demotes the surplus voter in the
-     * most crowded domain.
+     * Returns a promotion that spreads the voters more evenly over the failure domains, or null if there is none. A
+     * later step then demotes the surplus voter in the most crowded domain.
      */
     private @Nullable RoleChange promoteForDomains() {
         RoleMember best = bestCandidate();
@@ -165,9 +171,10 @@ public final class RolePlanner {
     }
 
     /**
-     * Promotes {@code candidate}, unless there are already {@link #VOTERS_MAX} voters.
+     * Returns the promotion of {@code candidate}. If there are already {@link #VOTERS_MAX} voters, returns the demotion
+     * of {@code successorOf} instead, or null if that is null.
      *
-     * @param successorOf the voter to demote first in that case; null if there is none
+     * @param successorOf the voter that the candidate is to replace
      */
     private @Nullable RoleChange promote(RoleMember candidate, @Nullable RoleMember successorOf, String reason) {
         if (voters.size() < VOTERS_MAX) {
@@ -195,8 +202,10 @@ public final class RolePlanner {
     }
 
     /**
-     * Returns the healthy voter to demote first, or null if there is none. Counts {@code promoted} as a voter if the
-     * voter limit allows its promotion.
+     * Returns the healthy voter that can best be demoted without endangering the quorum, or null if there is none.
+     *
+     * @param promoted a learner that is about to be promoted, or null; it counts toward the remaining quorum unless the
+     *     cluster already has {@link #VOTERS_MAX} voters
      */
     private @Nullable RoleMember mostDispensable(@Nullable RoleMember promoted) {
         RoleMember beside = voters.size() < VOTERS_MAX ? promoted : null;
@@ -284,7 +293,10 @@ public final class RolePlanner {
                 .orElse(null);
     }
 
-    /** Clears the joining state of a member that has caught up and is not needed in a higher role. */
+    /**
+     * Returns a change that marks a joining member as joined in its current role, once it has caught up and is not
+     * needed in a higher role. Returns null if there is no such member.
+     */
     private @Nullable RoleChange firstRole() {
         return members.stream()
                 .filter(m -> m.joining() && (isVoter(m) || isHealthy(m)))

@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The desired numbers of voters and standbys, if the cluster has enough members. Targets in the system record
- * {@link #RECORD_NAME} override the members' configuration. Immutable.
+ * The desired numbers of voters and standbys (learners kept ready to replace a voter), if the cluster has enough
+ * members. Targets stored in the cluster metadata under {@link #RECORD_NAME} override the members' configuration.
+ * Immutable.
  *
  * @param voters 3, 5 or 7
  * @param standbys 0 to 6

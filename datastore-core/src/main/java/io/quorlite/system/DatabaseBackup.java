@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Selects and restores the system records that describe the SQL databases in a backup: their names and their commit
- * group counts. Stateless.
+ * Selects and restores the cluster metadata (system records) that describes the SQL databases in a backup: each
+ * database's name, and its number of commit groups (transactions that share one log entry). Stateless.
  */
 public final class DatabaseBackup {
     private DatabaseBackup() {}
@@ -26,8 +26,8 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the commit group counts in {@code records}, by database id. Databases without any commit group are
-     * omitted.
+     * Returns how many commit groups (transactions that share one log entry) each SQL database has according to
+     * {@code records}, by database id. Databases with none are omitted.
      */
     public static SortedMap<Long, Long> commitGroupCounts(List<SystemRecord> records) {
         TreeMap<Long, Long> rounds = new TreeMap<>();
@@ -41,11 +41,12 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the system records that describe the SQL databases in a backup.
+     * Returns the cluster metadata records that describe the SQL databases in a backup.
      *
-     * @param records all system records of the store
-     * @param rounds the commit group count of each database file in the backup, by id. A count may exceed the store's,
-     *     because the files are copied slightly later. Databases that are not listed are left out.
+     * @param records all metadata records of the store
+     * @param rounds by database id, the number of commit groups (log entries with SQL transactions) in each database
+     *     file of the backup. A count may exceed that in {@code records}, because the files are copied slightly later.
+     *     Databases that are not listed are left out.
      */
     public static List<SystemRecord> of(List<SystemRecord> records, SortedMap<Long, Long> rounds) {
         List<SystemRecord> kept = new ArrayList<>();
@@ -82,11 +83,11 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the system records that a store has after a restore: its own records, with the backup's SQL databases
-     * replacing the existing ones. If the backup has no SQL databases, the existing ones are kept.
+     * Returns the cluster metadata records that a store has after a restore: its own records, with the backup's SQL
+     * databases replacing the existing ones. If the backup has no SQL databases, the existing ones are kept.
      *
-     * @param former all system records of the store before the restore
-     * @param backup the system records in the backup
+     * @param former all metadata records of the store before the restore
+     * @param backup the metadata records in the backup
      */
     public static List<SystemRecord> restored(List<SystemRecord> former, List<SystemRecord> backup) {
         SortedMap<Long, String> names = names(backup);

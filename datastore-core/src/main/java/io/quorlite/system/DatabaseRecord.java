@@ -5,23 +5,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The system record of a replicated SQL database. Its value currently holds only the id, in a format that allows
- * settings to be added.
+ * A replicated SQL database's entry in the cluster metadata. The stored value currently holds only the id, in a format
+ * that allows settings to be added.
  *
  * @param name the name that clients use
  * @param id the id used in the log and in file names; never reused, even for a later database of the same name
  */
 public record DatabaseRecord(String name, long id) {
-    /** The prefix of the names of database records. */
+    /** The name prefix of the cluster metadata records that list the SQL databases; the database's name follows. */
     public static final String PREFIX = "sql/";
 
     /**
-     * The name prefix of the record that counts a database's commit groups; the database id in hex follows. The count
-     * is stored as the record's version, and the value is empty.
+     * The name prefix of the cluster metadata record that counts an SQL database's commit groups (transactions that
+     * share one log entry); the database id in hex follows. The count is stored as the record's version, and the value
+     * is empty.
      */
     public static final String COUNT_PREFIX = "sql-rounds/";
 
-    /** The name of the record that holds the last assigned database id. It remains when databases are dropped. */
+    /**
+     * The name of the cluster metadata record that holds the last id assigned to an SQL database. It remains when
+     * databases are dropped, so that ids are never reused.
+     */
     public static final String LAST_ID = "sql-last-id";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -37,7 +41,10 @@ public record DatabaseRecord(String name, long id) {
         return PREFIX + name;
     }
 
-    /** Returns the name of the system record that counts the commit groups of the database with this id. */
+    /**
+     * Returns the name of the cluster metadata record that counts the commit groups (transactions that share one log
+     * entry) of the SQL database with this id.
+     */
     public static String countOf(long id) {
         return COUNT_PREFIX + Long.toHexString(id);
     }

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory table of system records. The state machine changes it, and readers see the state as of the last
- * {@link #publish}. That is called after a batch is committed, so readers never see uncommitted changes.
+ * The in-memory table of {@link SystemRecord}s, the cluster's metadata. The state machine changes it, and readers see
+ * the state as of the last {@link #publish}. The state machine publishes after it has committed a batch of log entries,
+ * so readers never see uncommitted changes.
  *
  * <p>Only the apply thread may change and publish; any thread may call {@link #get} and {@link #list}. Publishing
  * copies the table if it has changed, which is cheap because records are few and rarely change.
@@ -20,7 +21,7 @@ public final class SystemTable {
     private boolean changed;
     private volatile NavigableMap<String, SystemRecord> published = Collections.emptyNavigableMap();
 
-    /** Creates a table with the {@code stored} records and publishes it. */
+    /** Creates a table that contains the {@code stored} records, already visible to readers. */
     public static SystemTable of(Collection<SystemRecord> stored) {
         SystemTable table = new SystemTable();
         stored.forEach(record -> table.records.put(record.name(), record));
@@ -29,7 +30,10 @@ public final class SystemTable {
         return table;
     }
 
-    /** Returns whether all conditions hold, taking unpublished changes into account. */
+    /**
+     * Returns whether every record named in {@code conditions} has the expected version, including changes that are not
+     * yet visible to readers.
+     */
     public boolean holds(List<SystemTxn.Condition> conditions) {
         return conditions.stream().allMatch(condition -> versionOf(condition.name()) == condition.version());
     }
@@ -46,7 +50,10 @@ public final class SystemTable {
         return written;
     }
 
-    /** Returns a record's version, including unpublished changes, or 0 if the record does not exist. */
+    /**
+     * Returns a record's version, including changes that are not yet visible to readers, or 0 if the record does not
+     * exist.
+     */
     public long versionOf(String name) {
         SystemRecord record = records.get(name);
         return record == null ? 0 : record.version();
@@ -60,12 +67,12 @@ public final class SystemTable {
         }
     }
 
-    /** Returns the published record with this name, or null if there is none. */
+    /** Returns the record with this name as of the last {@link #publish}, or null if there is none. */
     public @Nullable SystemRecord get(String name) {
         return published.get(name);
     }
 
-    /** Returns the published records whose names start with {@code prefix}, sorted by name. */
+    /** Returns the records whose names start with {@code prefix} as of the last {@link #publish}, sorted by name. */
     public List<SystemRecord> list(String prefix) {
         // Names are ASCII, so every name with this prefix sorts below prefix + Character.MAX_VALUE.
         SortedMap<String, SystemRecord> range = published.subMap(prefix, prefix + Character.MAX_VALUE);

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A conditional transaction on system records: all changes are applied atomically if all conditions hold. It has at
- * most {@link #CHANGES_MAX} conditions and at most as many changes, and changes no record twice.
+ * A conditional transaction on the cluster metadata ({@link SystemRecord}s): all changes are applied atomically if all
+ * conditions hold. It has at most {@link #CHANGES_MAX} conditions and at most as many changes, and changes no record
+ * twice.
  */
 public record SystemTxn(List<Condition> conditions, List<Change> changes) {
     public static final int CHANGES_MAX = 128;

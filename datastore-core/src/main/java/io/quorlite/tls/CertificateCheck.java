@@ -19,8 +19,8 @@ public interface CertificateCheck {
     @Nullable String refusal(X509Certificate certificate, long memberId);
 
     /**
-     * Checks the certificate of an established connection. An implementation may let the connection outlive its
-     * certificate. Defaults to {@link #refusal}.
+     * Rechecks the certificate of an established connection. An implementation may accept a certificate that has
+     * expired since the connection was opened. Defaults to {@link #refusal}.
      *
      * @return a human-readable reason for closing the connection, or null to keep it
      */

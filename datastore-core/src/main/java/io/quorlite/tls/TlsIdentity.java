@@ -9,8 +9,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * This side's TLS credentials and trusted CAs. Both managers are consulted at every handshake, so keys, certificates
- * and CAs may change while connections stay open. Thread-safe if the managers are.
+ * The local TLS private key, certificate and trusted CAs, as JSSE managers. Both managers are consulted at every
+ * handshake, so keys, certificates and CAs may change while connections stay open. Thread-safe if the managers are.
  */
 public record TlsIdentity(X509ExtendedKeyManager keyManager, X509ExtendedTrustManager trustManager) {
     /**

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An election or vote timer whose timeouts are extended by the member's {@link ElectionBackoff}. The backoff is
- * checked again after each base timeout, so that a leader found in the meantime is monitored with the normal timeout.
- * Thread-safe.
+ * A SOFAJRaft election or vote timer whose timeouts are extended by the member's {@link ElectionBackoff}. An extended
+ * timeout is waited out in steps of the normal timeout, and the backoff is checked again after each step, so that it
+ * ends as soon as a leader is found. Thread-safe.
  */
 final class BackoffTimer implements Timer {
     private final Timer timer;
@@ -17,6 +17,8 @@ final class BackoffTimer implements Timer {
     private final boolean waitsForLeader;
 
     /**
+     * Wraps {@code timer} so that its timeouts follow {@code backoff}.
+     *
      * @param waitsForLeader true for the election timer, which can be expired early; false for the vote timer
      */
     BackoffTimer(Timer timer, ElectionBackoff backoff, boolean waitsForLeader) {
@@ -49,7 +51,8 @@ final class BackoffTimer implements Timer {
         private final TimerTask task;
         private final long delay;
         private final TimeUnit unit;
-        private long passed; // base timeouts elapsed; this and the following fields are guarded by this
+        // the number of unextended timeouts that have elapsed; this and the following fields are guarded by this
+        private long passed;
         private boolean hurried;
         private State state = State.PENDING;
         private Timeout current;
@@ -58,7 +61,7 @@ final class BackoffTimer implements Timer {
             this.task = task;
             this.delay = delay;
             this.unit = unit;
-            synchronized (this) { // it may expire before the field is set
+            synchronized (this) { // the timeout may expire on the timer's thread before the field is set
                 this.current = timer.newTimeout(this, delay, unit);
             }
         }

@@ -79,9 +79,12 @@ public final class CommitNotifier implements ReplicationListener {
     private static final class Peer {
         private enum State {
             IDLE,
-            /** Waiting for the member to acknowledge the committed entries. */
+            /**
+             * The leader is waiting for the follower to acknowledge the committed entries, because until then a
+             * heartbeat cannot carry the new commit index.
+             */
             WAITING,
-            /** A heartbeat is in flight. */
+            /** A heartbeat with the new commit index is in flight to the follower. */
             TELLING
         }
 

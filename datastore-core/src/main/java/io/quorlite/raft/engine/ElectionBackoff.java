@@ -36,14 +36,18 @@ public final class ElectionBackoff {
     private volatile @Nullable Runnable electionTimeout;
 
     /**
-     * @param hasConnectedQuorum whether a quorum of voters is connected; called on SOFAJRaft's timer threads, so it must
-     *     not block
+     * Creates the backoff of a member that may always be a candidate.
+     *
+     * @param hasConnectedQuorum whether a quorum of voters is connected; called on SOFAJRaft's timer threads, so it
+     *     must not block
      */
     public ElectionBackoff(BooleanSupplier hasConnectedQuorum) {
         this(hasConnectedQuorum, VotingPolicy.UNRESTRICTED::mayStand);
     }
 
     /**
+     * Creates the election backoff of one member.
+     *
      * @param mayStand whether this member may be a candidate (see {@link VotingPolicy}); while it may not, its election
      *     timeout never expires
      */
@@ -65,7 +69,10 @@ public final class ElectionBackoff {
         }
     }
 
-    /** Records that SOFAJRaft has created its timers, which must be created with the unmodified election timeout. */
+    /**
+     * Records that SOFAJRaft has created its timers. Until then the election timeout is not extended, because the
+     * timers must be created with the configured value.
+     */
     void started() {
         started = true;
     }

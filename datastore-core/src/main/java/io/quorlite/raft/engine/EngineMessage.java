@@ -33,7 +33,10 @@ enum EngineMessage {
     GET_FILE(6, GetFileRequest.getDefaultInstance(), GetFileResponse.getDefaultInstance()),
     PING(7, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance());
 
-    /** Keyed by class, not by protobuf name, because looking up the name loads a megabyte of descriptors. */
+    /**
+     * The constants by their request's Java class. The protobuf name is not used as the key, because looking it up
+     * loads a megabyte of descriptors.
+     */
     private static final Map<Class<?>, EngineMessage> BY_CLASS = new HashMap<>();
 
     static {

@@ -121,14 +121,15 @@ public final class EngineNode {
         return node.getCurrentConf();
     }
 
-    /** Resets a leader lease that would never expire; see {@link EndlessLease}. */
+    /** Works around a SOFAJRaft bug after which a former leader never starts an election; see {@link EndlessLease}. */
     public void endEndlessLease() {
         EndlessLease.end(node);
     }
 
     /**
-     * Confirms with a quorum that this member is still the leader. Calls SOFAJRaft's handler directly instead of
-     * {@link Node#readIndex}, which saves a thread switch; the reader waits for the index to be applied elsewhere.
+     * Runs one ReadIndex round: confirms with a quorum that this member is still the leader. Calls SOFAJRaft's handler
+     * directly instead of {@link Node#readIndex}, which saves a thread switch. Unlike that method, it does not wait for
+     * the index to be applied.
      *
      * @param confirmed receives the commit index from the start of the round
      * @param failed runs if followers are lagging or still connecting, or if leadership was lost

@@ -8,21 +8,27 @@ import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
  */
 @FunctionalInterface
 public interface InstallGate {
-    /** Passes on every request immediately. */
+    /** The gate that passes every InstallSnapshot request to SOFAJRaft immediately. */
     InstallGate OPEN = (request, turn) -> turn.install(() -> {});
 
-    /** Receives a request. Called on the event loop; must not block. */
+    /**
+     * Receives a leader's InstallSnapshot request, which waits until a method of {@code turn} is called. Called on the
+     * network event loop; must not block.
+     */
     void requested(InstallSnapshotRequest request, PendingInstall turn);
 
     /**
-     * The handle for continuing one request. Exactly one method is called, once, from any thread. Neither method
-     * blocks.
+     * An InstallSnapshot request that is being held back from SOFAJRaft. Exactly one method is called, once, from any
+     * thread. Neither method blocks.
      */
     interface PendingInstall {
-        /** Passes the request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not block. */
+        /**
+         * Passes the InstallSnapshot request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not
+         * block.
+         */
         void install(Runnable over);
 
-        /** Fails the request, so that the leader resends it with its newest snapshot record. */
+        /** Fails the InstallSnapshot request, so that the leader resends it for its newest snapshot. */
         void requestRetry();
     }
 }

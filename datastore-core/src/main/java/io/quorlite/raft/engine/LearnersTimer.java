@@ -7,11 +7,11 @@ import java.lang.invoke.VarHandle;
 
 /**
  * Starts the election timer of a node that starts as a learner. SOFAJRaft leaves that timer off, even after a
- * promotion. The new voter could then not be a candidate until another member has won an election, which is impossible
- * if the other logs are shorter.
+ * promotion, until the node follows a new leader. If the promoted node has the longest log, no other member can win,
+ * and the cluster would stay without a leader.
  *
- * <p>A learner with a running timer notices a lost leader but requests no votes. Every newly joined member already
- * behaves that way.
+ * <p>The running timer is harmless on a learner, which notices a lost leader but requests no votes. A newly joined
+ * learner already has it running.
  */
 final class LearnersTimer {
     private static final VarHandle ELECTION_TIMER = electionTimer();

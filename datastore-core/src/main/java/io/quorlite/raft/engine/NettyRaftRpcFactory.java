@@ -26,7 +26,7 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
         return client;
     }
 
-    /** Not supported: a server belongs to a transport, see {@link NettyRpcServer#NettyRpcServer}. */
+    /** Always throws. Create a {@link NettyRpcServer} on the member's peer transport instead. */
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
         throw new UnsupportedOperationException(

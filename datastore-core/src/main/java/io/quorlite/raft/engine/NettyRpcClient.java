@@ -64,7 +64,10 @@ final class NettyRpcClient implements RpcClient {
         return true;
     }
 
-    /** Unregisters the listener but leaves the transport open, because this client does not own it. */
+    /**
+     * Stops listening for the transport's connection events. Leaves the transport open, because this client does not
+     * own it.
+     */
     @Override
     public void shutdown() {
         if (transport != null && listener != null) {
@@ -72,7 +75,10 @@ final class NettyRpcClient implements RpcClient {
         }
     }
 
-    /** Called before {@link #init}. */
+    /**
+     * Makes a leader start replicating to a peer as soon as that peer connects. SOFAJRaft calls this method before
+     * {@link #init}.
+     */
     @Override
     public void registerConnectEventListener(ReplicatorGroup replicators) {
         this.replicators = replicators;
@@ -131,7 +137,10 @@ final class NettyRpcClient implements RpcClient {
         }
     }
 
-    /** Serialises the request before returning, because the replicator reuses its buffers. */
+    /**
+     * Sends a request to another member and passes the response to {@code callback}. Serialises the request before
+     * returning, because SOFAJRaft reuses its buffers.
+     */
     @Override
     public void invokeAsync(
             Endpoint endpoint,

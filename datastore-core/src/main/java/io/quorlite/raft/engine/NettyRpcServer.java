@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>AppendEntries is handled on the event loop: SOFAJRaft queues the entries and responds from another thread once
  * they are durable. That preserves their order, saves a thread switch, and avoids SOFAJRaft's own executor, which can
- * delay a task by a second. An AppendEntries request that arrives during its sender's RequestVote is handled after the
- * vote, on the vote's thread ({@link VoteOrdering}). Snapshots are installed on a dedicated thread, so that they never
+ * delay a task by a second. An AppendEntries request that arrives while a RequestVote from the same sender is being
+ * handled waits for that vote ({@link VoteOrdering}). Snapshots are installed on a dedicated thread, so that they never
  * block a thread that handles votes.
  */
 public final class NettyRpcServer implements RpcServer {
@@ -124,8 +124,8 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Makes the server reject the leader's entries while {@code room} reports a full disk. It is called on the event
-     * loop.
+     * Makes the server reject the leader's log entries while {@code room} returns false, which means that the disk is
+     * full. {@code room} is called on the event loop.
      */
     public void takeEntriesWhile(BooleanSupplier room) {
         this.hasFreeSpace = room;
@@ -237,7 +237,11 @@ public final class NettyRpcServer implements RpcServer {
         connection.voteOrdering().submit(() -> processor.handleRequest(context, message));
     }
 
-    /** @param finished runs after {@code handle}, and also if {@code handle} throws or is rejected */
+    /**
+     * Handles a request on a worker thread, or rejects it as overloaded if the queue is full.
+     *
+     * @param finished runs after {@code handle}, and also if {@code handle} throws or is rejected
+     */
     private void runOnWorker(InboundRequest request, Runnable handle, Runnable finished) {
         try {
             executor.execute(() -> {
@@ -266,8 +270,8 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Returns whether SOFAJRaft sends the response to this request in sequence. Heartbeats carry no entries and bypass
-     * the sequence.
+     * Returns whether the message is an AppendEntries request with entries, whose responses SOFAJRaft sends in request
+     * order. Heartbeats are answered outside that order.
      */
     private static boolean isSequenced(Message message) {
         return message instanceof AppendEntriesRequest append && (append.getEntriesCount() > 0 || append.hasData());
@@ -301,7 +305,7 @@ public final class NettyRpcServer implements RpcServer {
             try {
                 installer.execute(() -> processor.handleRequest(way, message));
             } catch (RejectedExecutionException e) {
-                request.refuseOverloaded(); // closing
+                request.refuseOverloaded(); // the server is shutting down
             }
         }
 

@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The logical connections that SOFAJRaft sees: one per member, regardless of how often that member reconnects.
  *
- * <p>For each pair of peers, SOFAJRaft keeps a thread, a request sequence and a response queue, and discards them when
- * the connection closes. If every closed socket were reported, a late response could take another response's slot in
- * the new sequence, and all later responses would wait forever. A close is therefore reported only after the member has
- * been disconnected so long that none of its requests can still be in flight.
+ * <p>For each pair of peers, SOFAJRaft numbers the AppendEntries requests and sends the responses in that order. It
+ * discards the numbering when the connection closes. If every closed socket were reported, a late response could take
+ * another response's number in the new sequence, and all later responses would wait forever. A close is therefore
+ * reported only after the member has been disconnected so long that none of its requests can still be in flight.
  *
  * <p>If a response is lost anyway, the later ones are never sent and the member's log stalls. So if requests keep
- * arriving and no response is sent for a long time, both the sequence and the connection are reset.
+ * arriving and no response is sent for a long time, both the numbering and the connection are reset.
  */
 final class PeerContexts implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(PeerContexts.class);
@@ -31,7 +31,8 @@ final class PeerContexts implements PeerListener {
     private static final long AWAY_MILLIS = 5_000;
 
     /**
-     * The time without a response after which a connection is reset. Far longer than a write to a healthy disk takes.
+     * The time after which a leader's connection is reset if its AppendEntries requests keep arriving but none is
+     * answered. Far longer than a write to a healthy disk takes.
      */
     static final long STALLED_MILLIS = 15_000;
 
@@ -93,8 +94,8 @@ final class PeerContexts implements PeerListener {
         }
 
         /**
-         * Records the arrival of a request whose response is sent in sequence. Resets the connection if responses have
-         * stalled.
+         * Records the arrival of an AppendEntries request with entries. Resets the connection if such requests have
+         * gone unanswered for too long.
          */
         void began() {
             boolean stalled;
@@ -116,7 +117,9 @@ final class PeerContexts implements PeerListener {
             }
         }
 
-        /** Records that a sequenced response was sent. */
+        /**
+         * Records that an AppendEntries request with entries was answered, which shows that responses have not stalled.
+         */
         synchronized void answered() {
             unanswered = Math.max(0, unanswered - 1);
             movedNanos = System.nanoTime();

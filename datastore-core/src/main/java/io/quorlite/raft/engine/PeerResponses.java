@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's record of each member's progress, derived only from responses. SOFAJRaft's own indexes are not used,
- * because they start from a guess. Thread-safe.
+ * The leader's knowledge of each follower's replication progress, derived only from the follower's responses.
+ * SOFAJRaft's own next indexes are not used, because they start from a guess. Thread-safe.
  */
 public final class PeerResponses {
     /**
@@ -39,7 +39,10 @@ public final class PeerResponses {
         return heard == null ? View.NOTHING : heard.view(term);
     }
 
-    /** Registers an outgoing request. Returns null if its response says nothing about replication progress. */
+    /**
+     * Registers an outgoing AppendEntries or InstallSnapshot request, so that its response can update the follower's
+     * progress. Returns null for any other request.
+     */
     @Nullable Request sent(long memberId, Message request) {
         if (request instanceof AppendEntriesRequest append) {
             return new Request(
@@ -58,7 +61,7 @@ public final class PeerResponses {
         return heard != null ? heard : members.computeIfAbsent(memberId, id -> new PeerState());
     }
 
-    /** An in-flight request. Does not retain the request's entries. */
+    /** An in-flight AppendEntries or InstallSnapshot request to a follower. Does not retain the request's entries. */
     static final class Request {
         private final PeerState heard;
         private final long term;

@@ -15,8 +15,8 @@ public final class ProposalRejection {
     private ProposalRejection() {}
 
     /**
-     * Returns the rejection that a failed {@code status} represents, or null if the proposal may be in the log and may
-     * still commit.
+     * Returns an exception for a failed {@code status} that proves that the proposal was never appended to the log.
+     * Returns null if the proposal may be in the log and may still commit.
      */
     public static @Nullable ReplicationException of(Status status) {
         String message = String.valueOf(status.getErrorMsg());
@@ -30,7 +30,8 @@ public final class ProposalRejection {
         if (error == RaftError.ENODESHUTDOWN) {
             return new ReplicationException(Kind.STOPPED, message);
         }
-        // "Leader stepped down" is EPERM, too, and such entries are often committed by the next leader.
+        // The message must be checked: SOFAJRaft also reports "Leader stepped down" as EPERM, and the next leader often
+        // commits such entries.
         boolean neverAppended = message.equals(IS_NOT_LEADER) || message.startsWith(OTHER_TERM);
         return error == RaftError.EPERM && neverAppended ? new ReplicationException(Kind.NOT_LEADER, message) : null;
     }

@@ -21,6 +21,8 @@ public final class QuorliteNodeOptions extends NodeOptions {
     private LongSupplier newestTerm = () -> 0;
 
     /**
+     * Creates the options of one node.
+     *
      * @param transport null for a single-node cluster without networking
      * @param backoff adapts the election and vote timeouts
      * @param replication receives replication events
@@ -30,7 +32,8 @@ public final class QuorliteNodeOptions extends NodeOptions {
         this.transport = transport;
         this.backoff = backoff;
         this.replication = replication;
-        // A node without a transport gets no responses, but without an executor SOFAJRaft would start threads for them.
+        // Set an executor for AppendEntries responses even if the node has no transport, because SOFAJRaft would
+        // otherwise start threads of its own for them.
         ResponseExecutor loop =
                 new ResponseExecutor(transport == null ? GlobalEventExecutor.INSTANCE : transport.eventLoop());
         setAppendEntriesExecutors(new DefaultFixedThreadsExecutorGroup(new SingleThreadExecutor[] {loop}));
@@ -56,8 +59,8 @@ public final class QuorliteNodeOptions extends NodeOptions {
     }
 
     /**
-     * Returns the adapted election timeout, which SOFAJRaft also uses as the time for which a follower trusts an
-     * unresponsive leader.
+     * Returns the election timeout as adjusted by {@link ElectionBackoff}. SOFAJRaft also uses it as the time for which
+     * a follower trusts an unresponsive leader.
      */
     @Override
     public int getElectionTimeoutMs() {
@@ -71,11 +74,10 @@ public final class QuorliteNodeOptions extends NodeOptions {
     }
 
     /**
-     * Returns the timeout for a response, in nanoseconds.
+     * Returns the timeout for the response to an RPC, in nanoseconds. SOFAJRaft's heartbeat timeout of half an election
+     * timeout is extended, so that a slow response still shows that the follower is alive.
      *
-     * @param engineMillis SOFAJRaft's own timeout. For heartbeats it is only half an election timeout and is extended
-     *     here, because a later response would not count as a sign of life although the next heartbeat waits for it
-     *     anyway
+     * @param engineMillis SOFAJRaft's own timeout for the RPC
      */
     long responseTimeoutNanos(EngineMessage kind, long engineMillis) {
         long electionMillis = super.getElectionTimeoutMs();

@@ -17,12 +17,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks that notify a leader's replicators of new entries directly on the event loop that sends the entries.
- * SOFAJRaft would wake a pool thread for each follower and append, which would then wake the loop; this saves one of
- * the two wake-ups. All other tasks still go to SOFAJRaft's pool. Thread-safe.
+ * A replacement for SOFAJRaft's thread pool that runs one kind of task directly on the network event loop: notifying a
+ * leader's replicators of new log entries. SOFAJRaft would wake a pool thread for each follower and append, which would
+ * then wake the loop; this saves one of the two wake-ups. All other tasks still go to SOFAJRaft's pool. Thread-safe.
  *
- * <p>SOFAJRaft registers one pool per group for the life of the process, so the member is identified by the calling
- * thread: either a transport's event loop, or a thread that SOFAJRaft created while that member started.
+ * <p>Several members in one process can share this pool, so the calling thread determines the event loop: the thread is
+ * either a transport's event loop itself, or was created by SOFAJRaft while that transport's member started.
  */
 final class ReplicatorWakeUps extends ThreadPoolExecutor {
     /** The class name prefix of the log manager's tasks, which notify replicators of new entries or of a stop. */
@@ -37,7 +37,8 @@ final class ReplicatorWakeUps extends ThreadPoolExecutor {
     }
 
     private ReplicatorWakeUps() {
-        super(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>()); // never starts a thread
+        // this pool only delegates, and never starts a thread of its own
+        super(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>());
     }
 
     /**

@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
  * The executor on which SOFAJRaft handles followers' responses. It is an event loop of the transport, so most responses
  * are handled on the thread that read them. Thread-safe.
  *
- * <p>Safety requires exactly one thread. A ReadIndex round shares one closure among the heartbeats to all followers and
- * stores the response in a field of it. With two threads, one follower's success could be counted for another.
+ * <p>Safety requires exactly one thread. For ReadIndex, SOFAJRaft shares one callback among the heartbeats to all
+ * followers and stores each response in a field of that callback. With two threads, one follower's success could be
+ * counted for another.
  */
 final class ResponseExecutor implements SingleThreadExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseExecutor.class);
@@ -27,7 +28,10 @@ final class ResponseExecutor implements SingleThreadExecutor {
         return loop.inEventLoop();
     }
 
-    /** Queues {@code task} even if called on the loop, because SOFAJRaft calls this method with its locks held. */
+    /**
+     * Queues {@code task} on the event loop. Never runs it inline, even if called on that loop, because SOFAJRaft calls
+     * this method with its locks held.
+     */
     @Override
     public void execute(Runnable task) {
         try {
@@ -37,7 +41,7 @@ final class ResponseExecutor implements SingleThreadExecutor {
         }
     }
 
-    /** Does nothing, because the transport owns the loop. */
+    /** Does nothing, because the peer transport owns the event loop and shuts it down. */
     @Override
     public boolean shutdownGracefully() {
         return true;

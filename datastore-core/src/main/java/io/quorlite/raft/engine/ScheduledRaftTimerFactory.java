@@ -132,8 +132,9 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
         private final TimerTask task;
 
         /**
-         * Decides between running and cancelling. A future's own cancel also succeeds while its task runs, and the
-         * engine's repeated timers would then run or destroy themselves twice.
+         * Ensures that the timeout either runs or is cancelled, never both. {@code Future.cancel} is not enough,
+         * because it also succeeds while the task runs, and SOFAJRaft's repeating timers would then run or destroy
+         * themselves twice.
          */
         private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
 

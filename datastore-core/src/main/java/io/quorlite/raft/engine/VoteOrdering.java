@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * clear its leader id until the next heartbeat. Thread-safe.
  */
 final class VoteOrdering {
-    /** Limits the queue while the fsync of a vote hangs. A new leader sends only heartbeats until its first request is answered. */
+    /**
+     * The maximum number of AppendEntries requests that are held back, which matters only if the fsync of a vote hangs.
+     * It is ample, because a new leader sends only heartbeats until its first request is answered.
+     */
     static final int QUEUED_MAX = 256;
 
     private final Queue<Runnable> queued = new ArrayDeque<>(); // all fields are guarded by this
@@ -24,7 +27,10 @@ final class VoteOrdering {
         votesInProgress++;
     }
 
-    /** Records that a RequestVote was handled, and runs the queued requests on the calling thread. */
+    /**
+     * Records that a RequestVote was handled, and runs the AppendEntries requests that were held back for it on the
+     * calling thread.
+     */
     void voteFinished() {
         synchronized (this) {
             votesInProgress--;
@@ -36,12 +42,18 @@ final class VoteOrdering {
         drain();
     }
 
-    /** Returns whether the caller must reject further requests instead of passing them to {@link #submit}. */
+    /**
+     * Returns whether the queue of held-back AppendEntries requests is full, so that the caller must reject further
+     * ones instead of passing them to {@link #submit}.
+     */
     synchronized boolean isFull() {
         return queued.size() >= QUEUED_MAX;
     }
 
-    /** Runs {@code append} now, or after the votes in progress and all earlier requests. Must not be called concurrently. */
+    /**
+     * Handles an AppendEntries request by running {@code append}: now, or after the sender's RequestVotes in progress
+     * and its earlier requests. Must not be called concurrently.
+     */
     void submit(Runnable append) {
         synchronized (this) {
             if (votesInProgress > 0 || draining) {

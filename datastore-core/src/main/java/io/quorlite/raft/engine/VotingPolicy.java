@@ -25,9 +25,9 @@ public interface VotingPolicy {
     boolean mayStand();
 
     /**
-     * Returns whether this member is the leader. A leader must not grant pre-votes; it steps down on its own if it
-     * loses its quorum. SOFAJRaft decides by the oldest response among the members that it considers alive, which can
-     * be long ago if one of them is restarting.
+     * Returns whether this member is the leader, in which case it must deny pre-votes. SOFAJRaft's own check is not
+     * enough: it lets a leader grant them if one follower's last response is old, as it is while that follower
+     * restarts. A leader that really loses its quorum steps down anyway.
      */
     default boolean leads() {
         return false;

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the newest log entries, limited in count and bytes, plus a few entries recently read from disk. The latter
- * help because, for every heartbeat, SOFAJRaft reads the whole entry before a follower's next index just to get its
- * term.
+ * A cache of the newest log entries, limited in count and bytes. It also keeps a few older entries that were recently
+ * read from disk, because for every heartbeat SOFAJRaft reads the whole entry before a follower's next index just to
+ * get its term.
  *
  * <p>{@link #get} and {@link #addRead} may run concurrently under the log's read lock; the other methods need its write
  * lock.

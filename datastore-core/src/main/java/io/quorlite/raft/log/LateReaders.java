@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for threads that may be about to read entries that are being dropped. SOFAJRaft's log manager checks an index
- * against the log's bounds under its lock, but reads the store after releasing that lock. An entry that is gone by then
- * is treated as corruption and stops the node. The bounds move before the store is told to drop entries, so any late
- * reader is already inside the manager's {@code getEntry} or {@code getTerm}. This class finds such threads by their
- * stack traces.
+ * Waits for threads that may be about to read Raft log entries that are being dropped (late readers). SOFAJRaft's log
+ * manager checks an index against the log's bounds under its lock, but reads the store after releasing that lock. An
+ * entry that is gone by then is treated as corruption and stops the node. The bounds move before the store is told to
+ * drop entries, so any late reader is already inside the manager's {@code getEntry} or {@code getTerm}. This class
+ * finds such threads by their stack traces.
  *
  * <p>A late reader can block only on the log's own lock, so a large process needs to inspect only a few threads. Stacks
  * are sampled once per compaction, which happens every few thousand entries, and again only while a reader is late. Any
@@ -30,27 +30,27 @@ final class LateReaders {
     private static final String MANAGER = LogManagerImpl.class.getName();
     private static final Set<String> READ_METHODS = Set.of("getEntry", "getTerm");
     /**
-     * Up to this number of threads, all are inspected, including any that block in a wrapper between SOFAJRaft and this
-     * log.
+     * The number of threads in the process up to which the stacks of all are searched for log reads in progress. Above
+     * it only runnable threads are searched, which misses a reader that is blocked in a wrapper of this log.
      */
     private static final int FEW_THREADS = 100;
     /**
-     * The stack depth to sample. More than the frames between SOFAJRaft's read method and any point at which it can
-     * block.
+     * The number of stack frames searched per thread for a log read in progress. It exceeds the depth between
+     * SOFAJRaft's read method and any point at which the read can block.
      */
     private static final int FRAMES_MAX = 32;
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
     /**
-     * How long a compaction waits for late readers before it is deferred to the next one. The next constant limits the
-     * total deferral.
+     * How long a log compaction waits for reads in progress. After that it is skipped, and a later compaction drops the
+     * entries; {@link #CUT_DELAY_NANOS_MAX} limits that delay.
      */
     private static final long CUT_WAIT_MILLIS_MAX = 10;
 
     private static final long CUT_DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     /**
-     * How long a truncation waits for late readers. Those readers are replicators of a deposed leader whose entries are
-     * being overwritten.
+     * How long a log truncation waits for reads in progress. Such reads come from the replicators of a deposed leader
+     * whose entries are being overwritten.
      */
     private static final long TRUNCATION_WAIT_MILLIS_MAX = 10_000;
 
@@ -61,20 +61,28 @@ final class LateReaders {
     private boolean delayed;
 
     /**
+     * Creates the tracker of reads in progress for one log.
+     *
      * @param lock the log's lock; the caller must not hold it while it waits for readers
      */
     LateReaders(ReentrantReadWriteLock lock) {
         this.lock = lock;
     }
 
-    /** Records that the calling thread has finished its read. */
+    /**
+     * Records that the calling thread has finished reading the log, so that a compaction or truncation need no longer
+     * wait for it.
+     */
     void arrived() {
         if (awaited) {
             arrived.add(Thread.currentThread().getId());
         }
     }
 
-    /** Returns whether the oldest entries can be dropped now. If not, the next compaction drops them. */
+    /**
+     * Waits briefly for log reads in progress, and returns whether the oldest entries can be dropped now. If not, a
+     * later compaction drops them.
+     */
     boolean mayCompact() {
         if (awaitPassed(CUT_WAIT_MILLIS_MAX)) {
             delayed = false;
@@ -85,10 +93,14 @@ final class LateReaders {
             delayed = true;
             delayedSinceNanos = now;
         }
-        return now - delayedSinceNanos > CUT_DELAY_NANOS_MAX; // a reader that hangs this long must not fill the disk
+        // after a minute, compact anyway: a hung reader must not let the log fill the disk
+        return now - delayedSinceNanos > CUT_DELAY_NANOS_MAX;
     }
 
-    /** Waits for late readers before a truncation or reset, which cannot be deferred. Gives up after 10 seconds. */
+    /**
+     * Waits for log reads in progress before a truncation or reset, which cannot be deferred. Gives up after 10
+     * seconds.
+     */
     void awaitLast() {
         if (!awaitPassed(TRUNCATION_WAIT_MILLIS_MAX)) {
             log.warn("timed out waiting for a thread that is reading the Raft log; truncating the log anyway");
@@ -105,7 +117,8 @@ final class LateReaders {
         try {
             Set<Long> late = readingThreads();
             while (true) {
-                late.removeAll(arrived); // any new read of these threads is within the new bounds
+                // these threads have finished their read, and their next one is checked against the new log bounds
+                late.removeAll(arrived);
                 boolean passed = late.isEmpty() && !lock.hasQueuedThreads();
                 if (passed || System.nanoTime() > end) {
                     return passed;
@@ -155,7 +168,7 @@ final class LateReaders {
         }
         Thread[] found = new Thread[root.activeCount() + 1];
         int count = root.enumerate(found);
-        while (count == found.length) { // there may be more
+        while (count == found.length) { // the array was full, so there may be more threads
             found = new Thread[2 * found.length];
             count = root.enumerate(found);
         }

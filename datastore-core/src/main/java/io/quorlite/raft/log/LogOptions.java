@@ -11,13 +11,16 @@ package io.quorlite.raft.log;
  *     size
  */
 public record LogOptions(int segmentBytes, int preallocateBytes, int cacheEntriesMax, long cacheBytesMax) {
-    /** Keeps a segment below 2 GiB even if a record of maximum size is appended to it. */
+    /**
+     * The highest allowed segment size setting. It keeps a segment file below 2 GiB even after a record of maximum size
+     * is appended.
+     */
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
     /**
-     * The defaults. The cache is small because cached entries survive garbage collections under load, and would be
-     * promoted to the old generation if they overflowed the young one. Followers that lag further are served from the
-     * page cache.
+     * The default settings. The entry cache is only 1 MiB, because under load a larger one would get its entries
+     * promoted to the heap's old generation. Followers that lag further are served from the operating system's page
+     * cache.
      */
     public static final LogOptions DEFAULT = new LogOptions(64 << 20, 4 << 20, 4096, 1 << 20);
 

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a log at open: verifies every record, finishes operations that a crash interrupted, and rejects states that
- * a crash cannot cause. Used once, by one thread.
+ * Recovers a Raft log when it is opened: verifies every record, finishes operations that a crash interrupted, and
+ * rejects states that a crash cannot cause. Used once, by one thread.
  *
  * <p>It repairs leftover temporary files, segments entirely below the first index, an unfinished truncation recorded in
  * the state file, and a torn append at the end of the newest segment. Everything else is corruption.
  *
- * <p><b>Limitation.</b> A corrupt record at the end is distinguished from a torn append by the synced offsets of later
- * records and by the mark after the newest record (see {@link RecordHeader}). The mark is not synced. If a power
- * failure loses the mark and the disk later corrupts records of that same append, they are treated as torn and
- * truncated.
+ * <p><b>Limitation.</b> A corrupt record at the end is distinguished from a torn append by evidence that it had been
+ * synced: later records, or the sync marker written after the newest record (see {@link RecordHeader}). That marker is
+ * not synced itself. If a power failure loses the marker and the disk later corrupts records of the last append, they
+ * are treated as torn and truncated.
  */
 final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
@@ -81,7 +81,7 @@ final class LogRecovery {
         for (String name : names) {
             segments.addLast(Segment.open(disk, directory.resolve(name), options));
         }
-        // The directory entries may exist only in the page cache, like everything else read here.
+        // Sync the directory: after a process crash, the files just listed may exist only in the page cache.
         disk.syncDirectory(directory);
         deleteDroppedSegments();
         requireNewestSegment();
@@ -90,8 +90,8 @@ final class LogRecovery {
     }
 
     /**
-     * Deletes the segments that an interrupted truncation or compaction left. The order does not matter, because the
-     * state file keeps the bounds until all of them are deleted.
+     * Deletes the segment files that an interrupted truncation or compaction left. The order of deletion does not
+     * matter, because the state file keeps the log's bounds until all of those files are deleted.
      */
     private void deleteDroppedSegments() throws IOException {
         long truncateTo = state.value().truncateTo();
@@ -159,7 +159,8 @@ final class LogRecovery {
     private void readNewest(Segment segment) throws IOException {
         long truncateTo = state.value().truncateTo();
         if (truncateTo != LogState.Value.NO_TRUNCATION) {
-            // The rest is partly erased. Everything up to truncateTo was durable before the truncation began.
+            // A truncation was interrupted, so the records after truncateTo are partly erased. Everything up to
+            // truncateTo was durable before the truncation began.
             readTo(segment, truncateTo);
             segment.eraseTail();
             segment.force();
@@ -193,8 +194,8 @@ final class LogRecovery {
     }
 
     /**
-     * Adds records to {@code segment} up to the first invalid one or {@code lastIndex}. Returns the offset at which the
-     * append of the last added record began.
+     * Scans a segment file and registers its records with {@code segment}, stopping at the first invalid record or
+     * after {@code lastIndex}. Returns the file offset at which the last append (batch of records) began.
      */
     private int readRecords(Segment segment, SegmentScanner scanner, long lastIndex) throws IOException {
         int lastAppend = segment.end();

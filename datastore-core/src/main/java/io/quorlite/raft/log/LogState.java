@@ -72,7 +72,7 @@ final class LogState implements Closeable {
         return value;
     }
 
-    /** Replaces the state. It is durable when this method returns. */
+    /** Durably replaces the log's first index, its newest segment and the target of any truncation in progress. */
     void write(long firstIndex, long newestSegment, long truncateTo) throws IOException {
         Value next = new Value(firstIndex, newestSegment, truncateTo);
         file.write(next.encode());

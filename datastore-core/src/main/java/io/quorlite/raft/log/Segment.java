@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * One file of the log: a {@link SegmentHeader}, contiguous records, at most one mark, and then zeros.
+ * One file of the Raft log: a {@link SegmentHeader}, contiguous records, at most one marker that says the records are
+ * synced, and then preallocated zeros.
  *
  * <p>The log's lock guards the record offsets and the end. Only one thread appends at a time. A second thread
  * preallocates zeros: it writes only after the offset {@link #allocated}, and the appender only before it. Moving that
@@ -28,7 +29,10 @@ final class Segment implements Closeable {
      * append.
      */
     private static final int FIRST_ALLOCATION_BYTES = 256 << 10;
-    /** The bytes of zeros per sync. Kept small, because the appender's sync may have to wait for one such chunk. */
+    /**
+     * The number of zero bytes that background preallocation writes per fsync. Kept small, because the fsync of an
+     * append may have to wait for them.
+     */
     private static final int EXTENSION_BYTES = 512 << 10;
 
     private final Disk disk;
@@ -40,7 +44,7 @@ final class Segment implements Closeable {
     private int[] offsets = new int[64];
     private int count;
     private int end = SegmentHeader.BYTES;
-    /** All bytes from this offset on are zero. */
+    /** The file offset from which all bytes are known to be zero. */
     private long writtenEnd;
 
     private final Object allocation = new Object();
@@ -125,7 +129,10 @@ final class Segment implements Closeable {
         return count == 0;
     }
 
-    /** Returns whether {@code bytes} more bytes of records and a mark fit in the segment. */
+    /**
+     * Returns whether {@code bytes} more bytes of records fit in the segment, leaving space for the sync marker that
+     * follows the last record.
+     */
     boolean fits(long bytes) {
         return end + bytes + RecordHeader.BYTES <= options.segmentBytes();
     }
@@ -144,7 +151,10 @@ final class Segment implements Closeable {
         return System.nanoTime() - writtenNanos;
     }
 
-    /** Registers the next record, which is already in the file and is {@code bytes} long. */
+    /**
+     * Makes the next record in the file, which is {@code bytes} long, visible to readers by adding its offset to the
+     * in-memory index.
+     */
     void adopt(long bytes) {
         if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, count * 2);
@@ -155,7 +165,8 @@ final class Segment implements Closeable {
     }
 
     /**
-     * Writes a mark stating that all records so far are durable, which the caller must ensure. Does not sync the mark.
+     * Writes a marker after the last record that says all records so far are synced, which the caller must ensure.
+     * Recovery uses the marker to distinguish corruption from a torn write. The marker itself is not synced.
      */
     void mark(RecordWriter writer, long term) throws IOException {
         writtenEnd = Math.max(writtenEnd, (long) end + RecordHeader.BYTES);
@@ -219,8 +230,8 @@ final class Segment implements Closeable {
     }
 
     /**
-     * Extends the allocated region to at least {@code needed} bytes. Only the part after {@code needed} is zeroed,
-     * because the append fills the rest.
+     * Extends the preallocated part of the file to at least {@code needed} bytes before an append. Only the part after
+     * {@code needed} is zeroed, because the append fills the rest.
      */
     private void allocate(long needed) throws IOException {
         if (needed <= allocated) {

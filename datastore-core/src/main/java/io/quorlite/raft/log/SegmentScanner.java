@@ -54,19 +54,21 @@ final class SegmentScanner {
     /**
      * The content of a segment after its last valid record.
      *
-     * @param marked whether a mark confirms that all preceding records are durable
-     * @param clean whether the rest is all zeros, apart from that mark
-     * @param proof the offset of a later record that proves that the invalid record was once durable; -1 if there is
-     *     none
+     * @param marked whether a sync marker confirms that all preceding records are durable
+     * @param clean whether the rest is all zeros, apart from that marker
+     * @param proof the offset of a later record that proves that the first invalid record was once durable, and so is
+     *     corrupt rather than torn; -1 if there is none
      */
     record Tail(boolean marked, boolean clean, long proof) {}
 
     /**
-     * Examines the file from {@code end}, the offset of the first invalid record.
+     * Examines the rest of the file from {@code end}, the offset of the first invalid record, to distinguish a torn
+     * append from corruption.
      *
-     * <p>A later valid record whose synced offset is at most {@code end} belongs to the same, unacknowledged append.
-     * The pages of one write reach the disk in any order, so a crash can keep a later record and lose an earlier one. A
-     * greater synced offset proves that the record at {@code end} had been synced.
+     * <p>Each record states up to which offset the file had been synced when it was written. If a later valid record
+     * states at most {@code end}, it belongs to the same, unacknowledged append: the pages of one write reach the disk
+     * in any order, so a crash can keep a later record and lose an earlier one. A greater offset proves that the record
+     * at {@code end} had been synced.
      */
     Tail tail(long end, long lastIndex) throws IOException {
         RecordHeader first = record(end);
@@ -108,7 +110,7 @@ final class SegmentScanner {
         return true;
     }
 
-    /** Loads the given file range into the window if needed, and returns its position in the window. */
+    /** Loads the given file range into the read buffer if needed, and returns the range's position in that buffer. */
     private int locate(long offset, int length) throws IOException {
         if (offset < windowAt || offset + length > windowAt + window.limit()) {
             window.clear();

@@ -58,7 +58,10 @@ public final class SegmentedLogStorage implements LogStorage {
     private final LogState state;
     private final Histogram syncs = Histogram.doubling(SYNC_NANOS_MIN, SYNC_BOUNDS);
 
-    /** Held for the whole duration of any change to the log. */
+    /**
+     * The monitor that serializes appends, truncations and compactions. It is held for the whole change, including disk
+     * I/O.
+     */
     private final Object changing = new Object();
     /**
      * Guards the state that readers see. Only the holder of {@link #changing} modifies that state, and may read it
@@ -181,7 +184,7 @@ public final class SegmentedLogStorage implements LogStorage {
         return configuration;
     }
 
-    /** Returns the first index. For an empty log it is the last index plus 1. */
+    /** Returns the index of the first entry in the log, or the last index plus 1 if the log is empty. */
     @Override
     public long getFirstLogIndex() {
         lock.readLock().lock();
@@ -197,7 +200,7 @@ public final class SegmentedLogStorage implements LogStorage {
         return syncs;
     }
 
-    /** Returns the last index. For an empty log it is the first index minus 1. */
+    /** Returns the index of the last entry in the log, or the first index minus 1 if the log is empty. */
     @Override
     public long getLastLogIndex() {
         lock.readLock().lock();
@@ -351,8 +354,9 @@ public final class SegmentedLogStorage implements LogStorage {
     }
 
     /**
-     * Drops the entries before {@code firstIndexKept}, which becomes the first index even if the log ends before it. If
-     * a reader may be about to read one of them, the compaction is deferred to the next call.
+     * Compacts the log: drops the entries before {@code firstIndexKept}, which becomes the first index even if the log
+     * ends before it. If another thread may be about to read one of those entries, the compaction is deferred to the
+     * next call.
      */
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
@@ -442,7 +446,7 @@ public final class SegmentedLogStorage implements LogStorage {
 
     private void makeEmpty(long nextIndex) throws IOException {
         readers.awaitLast();
-        // The same order as for a truncation: record it, perform it, clear it.
+        // As for any truncation: record it in the state file, delete the segments, then clear it from the state file.
         state.write(nextIndex, 0, nextIndex - 1);
         List<Segment> dropped;
         lock.writeLock().lock();
@@ -469,7 +473,10 @@ public final class SegmentedLogStorage implements LogStorage {
         }
     }
 
-    /** Writes and syncs a mark at the end of the log, and closes the files. */
+    /**
+     * Closes the log's files. First writes and syncs a marker that says all entries are durable, so that the next open
+     * cannot mistake corruption for a torn write.
+     */
     @Override
     public void shutdown() {
         synchronized (changing) {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * A small value that is replaced durably, using two alternating slots with a sequence number and a checksum
- * each. Not thread-safe.
+ * A file with one small value that is replaced durably. Writes alternate between two slots, each with a sequence
+ * number and a checksum. Not thread-safe.
  *
  * <pre>
  * Slot 0 is at offset 0 and slot 1 at 4096. Sequence n goes to slot n mod 2. A slot is one 512-byte sector:
@@ -18,11 +18,12 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p><b>Torn or corrupt.</b> A slot with a wrong checksum is either an unacknowledged write torn by a crash, or
- * the newest value, corrupted later. Falling back to the older value is correct in the first case, but forgets a
- * vote in the second. The end mark distinguishes them: it is written last, so if it still belongs to the slot's
- * previous value, the write never finished. In every other case the file is rejected. Consecutive end marks
- * differ in about half their bits, so a bit flip cannot turn one into another. A slot with a valid checksum is
- * accepted regardless of its end mark, because its value is complete and keeping an unacknowledged vote is safe.
+ * the newest value, corrupted later. Falling back to the older value is correct in the first case, but in the second
+ * it loses an acknowledged value, such as a Raft vote. The end mark distinguishes them: it is written last, so if it
+ * still belongs to the slot's previous value, the write never finished. In every other case the file is rejected.
+ * Consecutive end marks differ in about half their bits, so a bit flip cannot turn one into another. A slot with a
+ * valid checksum is accepted regardless of its end mark, because its value is complete and keeping an unacknowledged
+ * vote is safe.
  */
 final class SlotFile implements Closeable {
     static final int PAYLOAD_BYTES_MAX = 476;
@@ -126,7 +127,8 @@ final class SlotFile implements Closeable {
 
     private void takeBesideTorn(ByteBuffer valid, ByteBuffer other) throws IOException {
         take(valid);
-        // If the valid slot has sequence 1, the other held 2 since the file was created, so it cannot be torn.
+        // If the valid slot has sequence 1, the other slot has held sequence 2 since the file was created, so it
+        // cannot be torn.
         if (sequence == 1 || other.getLong(END_MARK_AT) != endMark(sequence - 1)) {
             throw new CorruptLogException(
                     path + " is corrupt: one of its two slots was written completely but fails its checksum (the"
@@ -186,7 +188,10 @@ final class SlotFile implements Closeable {
         return (int) crc.getValue();
     }
 
-    /** MurmurHash3's 64-bit finalizer. */
+    /**
+     * Returns the value written at the end of a slot to detect a torn write: the sequence number, hashed with
+     * MurmurHash3's 64-bit finalizer.
+     */
     private static long endMark(long sequence) {
         long mark = sequence;
         mark = (mark ^ (mark >>> 33)) * 0xff51afd7ed558ccdL;

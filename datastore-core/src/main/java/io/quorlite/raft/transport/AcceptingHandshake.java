@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The server side of the peer handshake. Validates the hello before reading anything else, and responds to it. */
+/**
+ * The server side of the peer handshake. Validates the connecting member's first message ({@link Hello}) before reading
+ * anything else, and responds to it.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class AcceptingHandshake extends ByteToMessageDecoder {
     private static final int SHOWN_BYTES = 8;
@@ -21,7 +24,10 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
      * called.
      */
     interface Owner {
-        /** Creates the connection for a member whose hello is valid. The handshake then adds it to the pipeline. */
+        /**
+         * Creates the connection for a member whose handshake message is valid. The handshake then adds the connection
+         * to the Netty pipeline.
+         */
         PeerConnection create(ChannelHandlerContext ctx, long fromMemberId);
 
         void established(PeerConnection connection);
@@ -77,12 +83,12 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         int status = Hello.REFUSED;
         PeerTls tls = config.tls();
         if (problem == null && admission.removed(hello.fromMemberId())) {
-            // Checked before the certificate, which will have been revoked, so that the member learns why it is
-            // rejected.
+            // Check for removal before the certificate. A removed member's certificate is revoked too, but the member
+            // must learn that it was removed.
             problem = "member " + MemberIds.text(hello.fromMemberId()) + " was removed from the cluster";
             status = Hello.REMOVED;
         } else if (problem == null && tls != null) {
-            // Check the certificate before reading any data after the hello.
+            // Check the certificate before reading any data after the handshake message.
             problem = tls.refusal(PeerTls.certificate(ctx.pipeline()), hello.fromMemberId());
         }
         ByteBuf reply = ctx.alloc().ioBuffer();
@@ -139,14 +145,14 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
         if (!over) {
-            refuse(ctx, null); // a probe that only checks whether the port is open
+            refuse(ctx, null); // not logged: this is usually just a check whether the port is open
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!over) {
-            // if the dialer aborted, it logs the reason itself
+            // If the connecting peer aborted the TLS handshake, that peer logs the reason itself.
             refuse(ctx, PeerTls.isAbortedByPeer(cause) ? null : PeerTls.describe(cause));
         }
     }

@@ -1,6 +1,9 @@
 package io.quorlite.raft.transport;
 
-/** Decides which members may connect, in addition to the hello and certificate checks. Thread-safe; must not block. */
+/**
+ * Decides which members may open a peer connection, in addition to the handshake's checks of IDs and certificates.
+ * Thread-safe; must not block.
+ */
 @FunctionalInterface
 public interface Admission {
     /** Admits every member that knows the cluster ID. */

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The client side of the peer handshake. Sends the hello, validates the response, and replaces itself in the pipeline
- * with the connection. The response also confirms that the peer accepted our certificate, which TLS 1.3 does not
- * report.
+ * The client side of the peer handshake. Sends this member's {@link Hello} message, validates the response, and
+ * replaces itself in the Netty pipeline with the connection. The response also confirms that the peer accepted our
+ * certificate, which TLS 1.3 does not report.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class DialingHandshake extends ByteToMessageDecoder {
@@ -22,7 +22,11 @@ final class DialingHandshake extends ByteToMessageDecoder {
     private final Supplier<PeerConnection> connection;
     private final CompletableFuture<PeerConnection> outcome;
 
-    /** @param outcome completed on the event loop */
+    /**
+     * Creates the handshake for a connection to the member {@code toMemberId}.
+     *
+     * @param outcome completed on the event loop with the established connection or the failure
+     */
     DialingHandshake(
             PeerTransportConfig config,
             long toMemberId,
@@ -96,8 +100,8 @@ final class DialingHandshake extends ByteToMessageDecoder {
     }
 
     /**
-     * Converts a rejection to an exception. A removal is trusted only if the hello comes from the dialed member of this
-     * cluster and is addressed to us.
+     * Converts a peer's rejection of the handshake to an exception. A claim that this member was removed is trusted
+     * only if the response names this cluster, the dialed member as its sender, and this member as its recipient.
      */
     private HandshakeException refusal(Hello hello, String reason) {
         boolean fromPeer = hello.clusterId() == config.clusterId()

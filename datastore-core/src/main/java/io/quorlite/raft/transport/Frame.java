@@ -3,12 +3,15 @@ package io.quorlite.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 
-/** The constants and header encoding of a frame. The package description shows the layout. */
+/**
+ * The constants and header encoding of a frame, the length-prefixed message that members exchange. The package
+ * description shows the layout.
+ */
 final class Frame {
     static final int LENGTH_BYTES = 4;
     static final int HEADER_BYTES = LENGTH_BYTES + 1 + 1 + 8;
 
-    /** The flag of a response, which carries the ID of its request. */
+    /** The header flag that marks a frame as a response. The frame then carries the ID of its request. */
     static final int REPLY = 1;
 
     /**

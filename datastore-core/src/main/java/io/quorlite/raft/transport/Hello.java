@@ -3,8 +3,8 @@ package io.quorlite.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
 /**
- * The first message in each direction of a connection. Its fixed part must keep this layout in all future protocol
- * versions.
+ * The handshake message: the first message in each direction of a peer connection. Its fixed part must keep this layout
+ * in all future protocol versions.
  *
  * @param status {@link #WELCOME}, {@link #REFUSED} or {@link #REMOVED}; only the accepting side sends the last two
  */
@@ -22,7 +22,7 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
         out.writeLong(clusterId).writeLong(fromMemberId).writeLong(toMemberId);
     }
 
-    /** Reads a hello whose magic number has already been checked. */
+    /** Reads a handshake message whose magic number has already been checked. */
     static Hello read(ByteBuf in) {
         in.skipBytes(Integer.BYTES);
         return new Hello(in.readUnsignedShort(), in.readUnsignedShort(), in.readLong(), in.readLong(), in.readLong());

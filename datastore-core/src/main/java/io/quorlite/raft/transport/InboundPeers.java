@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The peer listener and the inbound connections of other members. Thread-safe. */
+/** The server socket for peers, and the inbound connections that other members have opened to it. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(InboundPeers.class);
@@ -58,7 +58,7 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         this.traffic = traffic;
     }
 
-    /** Binds the port. */
+    /** Binds the peer port, starts accepting connections, and returns the bound address. */
     InetSocketAddress listen() throws IOException {
         InetSocketAddress address = new InetSocketAddress(
                 InetAddress.getByName(config.listen().host()), config.listen().port());
@@ -119,8 +119,8 @@ final class InboundPeers implements AcceptingHandshake.Owner, PeerConnection.Own
         long memberId = connection.memberId();
         PeerConnection before = connections.put(memberId, connection);
         if (before != null) {
-            // A member uses one connection at a time. The older one is dead, or its requests are about to be resent on
-            // this one.
+            // A member uses one connection at a time. Its older connection is dead, or that connection's requests are
+            // about to be resent on the new one.
             before.close("replaced by a newer connection from the same member");
         }
         events.publish(listener -> listener.inboundConnected(memberId));

@@ -152,7 +152,7 @@ final class OutboundPeer implements PeerConnection.Owner {
             failed("unknown", new IOException("the peer's address is unknown"));
             return;
         }
-        // A resolver may block for seconds, so it must not run on the loop that serves all peers.
+        // A DNS lookup may block for seconds, so it must not run on the event loop that serves all peers.
         try {
             resolver.execute(() -> {
                 try {

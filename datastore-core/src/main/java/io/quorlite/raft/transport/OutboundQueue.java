@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel operation closes the channel
 final class OutboundQueue {
-    /** Extra capacity beyond the limit, which only short frames may use. */
+    /**
+     * The bytes by which the queue may exceed its limit for short frames only, so that small responses can be sent even
+     * if large frames fill the queue.
+     */
     private static final long SHORT_FRAMES_BYTES = 1 << 20;
 
     private final Channel channel;
@@ -31,8 +34,10 @@ final class OutboundQueue {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     /**
-     * @param written called on the event loop just before a call's frame is written to the socket
-     * @param neverWritten called for a call whose frame is dropped because the connection is closed
+     * Creates the send queue of one connection.
+     *
+     * @param written called on the event loop just before a request's frame is written to the socket
+     * @param neverWritten called for a request whose frame is dropped because the connection is closed
      */
     OutboundQueue(Channel channel, long bytesMax, Consumer<PendingCall> written, Consumer<PendingCall> neverWritten) {
         this.channel = channel;
@@ -47,7 +52,8 @@ final class OutboundQueue {
     }
 
     /**
-     * Reserves capacity for a short frame, which may also use the extra capacity so that long frames cannot block it.
+     * Reserves queue capacity for a short frame, which may exceed the queue's normal limit so that long frames cannot
+     * block it. Returns false if even that capacity is used up.
      */
     boolean reserveShort(int frameBytes) {
         return reserve(frameBytes, bytesMax + SHORT_FRAMES_BYTES);

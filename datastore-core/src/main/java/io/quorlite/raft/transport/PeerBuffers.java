@@ -8,15 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Direct memory for peer traffic, from a dedicated allocator that reserves a share at startup and keeps it. The JVM has
- * one limit for all direct memory, and other users that exhaust it must not cut this member off from its peers. Demand
- * beyond the reserved share competes for the common limit. Thread-safe.
+ * Direct memory for peer traffic, from a dedicated Netty allocator that allocates some memory at startup and never
+ * frees it while the transport runs. The JVM has one limit for all direct memory, and other code that exhausts it must
+ * not cut this member off from its peers. Demand beyond the preallocated memory competes for the common limit.
+ * Thread-safe.
  */
 final class PeerBuffers implements AutoCloseable {
-    /** The reserved share, ample for heartbeats, votes and entries of typical size. */
+    /** The direct memory preallocated for peer traffic, ample for heartbeats, votes and entries of typical size. */
     private static final long RESERVED_BYTES = 16L << 20;
 
-    /** The share is at most 1/{@code SHARE_DIVISOR} of the process's direct memory limit. */
+    /**
+     * Limits the memory preallocated for peer traffic to 1/{@code SHARE_DIVISOR} of the process's direct memory limit.
+     */
     private static final int SHARE_DIVISOR = 8;
 
     private static final int PAGE_BYTES = 8 << 10;
@@ -26,27 +29,32 @@ final class PeerBuffers implements AutoCloseable {
     private static final int ARENAS = 1;
 
     /**
-     * The allocator shared by all transports of this process, because Netty keeps one or two chunks of an abandoned
-     * allocator.
+     * The Netty allocator shared by all transports of this process. An allocator per transport would leak memory,
+     * because Netty never frees its last one or two chunks.
      */
     private static final PooledByteBufAllocator SHARED = newAllocator();
 
     private final PooledByteBufAllocator allocator;
 
-    /** One small buffer in each reserved chunk, which keeps Netty from freeing that chunk. */
+    /**
+     * One small buffer in each preallocated memory chunk of the Netty allocator, which keeps Netty from freeing that
+     * chunk.
+     */
     private final List<ByteBuf> anchors = new ArrayList<>();
 
     static PeerBuffers reserve() {
         return new PeerBuffers(SHARED, Math.min(RESERVED_BYTES, PlatformDependent.maxDirectMemory() / SHARE_DIVISOR));
     }
 
-    /** Reserves {@code bytes} in a new allocator instead of the shared one. */
+    /** Preallocates {@code bytes} of direct memory in a new allocator instead of the process-wide one. */
     PeerBuffers(long bytes) {
         this(newAllocator(), bytes);
     }
 
     /**
-     * @param bytes the share to reserve, rounded down to whole chunks but at least one
+     * Preallocates direct memory in {@code allocator}.
+     *
+     * @param bytes the amount, rounded down to whole Netty chunks but at least one
      */
     private PeerBuffers(PooledByteBufAllocator allocator, long bytes) {
         this.allocator = allocator;
@@ -87,7 +95,9 @@ final class PeerBuffers implements AutoCloseable {
         return allocator.metric().usedDirectMemory();
     }
 
-    /** Releases the reserved share. Chunks that are still in use are freed when their buffers are released. */
+    /**
+     * Releases the preallocated direct memory. Chunks that are still in use are freed when their buffers are released.
+     */
     @Override
     public synchronized void close() {
         anchors.forEach(ByteBuf::release);

@@ -33,18 +33,21 @@ final class PeerConnection extends ByteToMessageDecoder {
 
     private static final long PING = 0;
 
-    /** Responses up to this size may use the queue's extra capacity for short frames. */
+    /** The size up to which a response may be queued even if the send queue has reached its normal limit. */
     private static final int SHORT_REPLY_BYTES = 1 << 10;
 
     private static final int SILENT_TICKS_OUTBOUND = 3;
     private static final int SILENT_TICKS_INBOUND = 6;
 
-    /** An unused connection is closed after this many ticks, unless its owner keeps it. */
+    /**
+     * The number of keep-alive checks without a request after which an idle connection is closed, unless its owner
+     * wants it kept open.
+     */
     private static final int UNUSED_TICKS = 300;
 
     /**
-     * The ping interval for a peer that is sending data anyway, about five seconds. These pings measure the round-trip
-     * time.
+     * The number of keep-alive checks (about five seconds) between pings to a peer that is sending data anyway. These
+     * pings only measure the round-trip time.
      */
     private static final int TICKS_BETWEEN_PINGS = 10;
 
@@ -73,7 +76,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     private final PeerKeepAlive keepAlive;
     private final LongObjectMap<PendingCall> pending = new LongObjectHashMap<>();
     private @Nullable Future<?> expiry;
-    private long expiryNanos; // when the expiry task is due
+    private long expiryNanos; // when the next scan for timed-out calls is due
     private int unusedTicks;
     private int ticksSincePing = TICKS_BETWEEN_PINGS;
     private long pingedNanos;

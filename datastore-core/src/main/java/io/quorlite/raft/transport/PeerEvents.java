@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delivers connection events to listeners on a thread that may block. Thread-safe. */
+/** Delivers peer connection events to listeners, on a separate thread so that the listeners may block. Thread-safe. */
 final class PeerEvents {
     private static final Logger LOG = LoggerFactory.getLogger(PeerEvents.class);
 

@@ -5,18 +5,21 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 
 /**
- * Distinguishes a dead peer from an idle one: after one tick without data it requests a ping, and after several more it
- * gives up. Confined to the connection's event loop.
+ * Distinguishes a dead peer from an idle one. It is checked periodically: after one interval (tick) without data it
+ * requests a ping, and after several more it declares the peer dead. Confined to the connection's event loop.
  *
  * <p>It counts ticks, not time. After a pause of this process the loop first reads the data that has arrived, so the
- * pause counts as one silent tick and does not time out all peers.
+ * pause counts as one tick without data and does not time out all peers.
  *
  * <p>A ping queues behind all previously written data. A peer with a large backlog therefore gets more time, and the
  * count restarts whenever the socket accepts more data. Otherwise a frame that is slow to transfer would break the
  * connection every time it is sent.
  */
 final class PeerKeepAlive {
-    /** The minimum number of bytes that even a slow peer is expected to read per tick. */
+    /**
+     * The number of bytes that even a slow peer is expected to read per keep-alive interval. Each such amount sent
+     * since the peer last responded extends its timeout by one interval.
+     */
     private static final int BYTES_PER_TICK = 512 << 10;
 
     enum Verdict {
@@ -35,7 +38,9 @@ final class PeerKeepAlive {
     private long unwrittenAtLastTick;
 
     /**
-     * @param sendsPings whether to ping a silent peer, or only to wait for it
+     * Creates the keep-alive check of one connection.
+     *
+     * @param sendsPings whether to ping an idle peer, or only to wait for data from it
      */
     PeerKeepAlive(Channel channel, boolean sendsPings, int silentTicksMax) {
         this.channel = channel;
@@ -48,7 +53,8 @@ final class PeerKeepAlive {
     }
 
     /**
-     * Evaluates the activity since the last tick.
+     * Decides, from the traffic since the last call, whether the peer is fine, must be pinged, or is dead. Called once
+     * per keep-alive interval.
      *
      * @param flushedBytes the total size of the frames completely written to the socket
      */

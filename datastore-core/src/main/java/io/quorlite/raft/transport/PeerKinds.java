@@ -1,32 +1,32 @@
 package io.quorlite.raft.transport;
 
-/** The kinds of peer requests. The numbers are part of the protocol and must never change their meaning. */
+/** The request type numbers (kinds) of the protocol between members. A number must never change its meaning. */
 public final class PeerKinds {
-    /** Pings and pongs of the transport itself. */
+    /** The request type of the transport's own keep-alive pings. */
     static final int CONTROL = 0;
 
-    /** The first kind reserved for SOFAJRaft's own requests. */
+    /** The lowest request type number reserved for SOFAJRaft's RPCs, such as AppendEntries. */
     public static final int ENGINE_FIRST = 1;
 
-    /** The last kind reserved for SOFAJRaft's own requests. */
+    /** The highest request type number reserved for SOFAJRaft's RPCs. */
     public static final int ENGINE_LAST = 31;
 
-    /** A proposal forwarded to the leader. */
+    /** The request type of a proposal that a follower forwards to the leader. */
     public static final int PROPOSE = 32;
 
-    /** A ReadIndex request. */
+    /** The request type with which a follower requests a read index from the leader. */
     public static final int BARRIER = 33;
 
-    /** A request to the leader's state machine. */
+    /** The request type of a call to the leader's state machine that does not go through the log. */
     public static final int LEADER_REQUEST = 34;
 
-    /** The first kind used for snapshot transfer. */
+    /** The lowest of the request type numbers used for snapshot transfer. */
     public static final int SNAPSHOT_FIRST = 35;
 
-    /** The sender's address, announced on each new connection. */
+    /** The request type with which a member announces its address on each new connection. */
     public static final int ANNOUNCE_ADDRESS = 64;
 
-    /** The exclusive upper bound of all kinds. */
+    /** The exclusive upper bound of request type numbers, which are sent as one byte. */
     public static final int LIMIT = 256;
 
     private PeerKinds() {}

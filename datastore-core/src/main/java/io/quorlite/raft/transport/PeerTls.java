@@ -15,8 +15,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS 1.3 between members. Each side checks the peer's certificate again after the hello has identified the
- * member. Thread-safe.
+ * Mutual TLS 1.3 between members. Each side checks the peer's certificate again after the peer has stated its member ID
+ * in the handshake message. Thread-safe.
  *
  * <p>It uses the JDK's provider, which consults the key and trust managers at every handshake, so certificates and CAs
  * can change without a new context. Host names are not verified, because a certificate identifies the member regardless
@@ -63,7 +63,8 @@ public final class PeerTls {
     }
 
     /**
-     * Creates the client-side handler. It omits the peer's address, by which the JDK would look up a session to resume.
+     * Creates the TLS handler for an outbound connection. It is not given the peer's address, so that the JDK cannot
+     * resume an earlier session and skip certificate verification.
      */
     SslHandler dialing(ChannelPipeline pipeline) {
         return client.newHandler(pipeline.channel().alloc());

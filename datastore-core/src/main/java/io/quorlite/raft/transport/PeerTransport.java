@@ -36,7 +36,10 @@ public class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
     private static final int CLOSE_SECONDS = 5;
 
-    /** The maximum number of peers with traffic metrics. Without TLS, a client can claim any member ID. */
+    /**
+     * The maximum number of peers for which traffic metrics are kept. A limit is needed because, without TLS, a client
+     * can claim any member ID.
+     */
     private static final int COUNTED_MAX = 1_000;
 
     private static final int IDLE_THREAD_SECONDS = 30;
@@ -284,8 +287,8 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Runs an infrequent task that must not run on an event loop. It runs on the listeners' thread, in order with
-     * connection events.
+     * Runs an infrequent task that must not run on a network event loop. It runs on the thread that calls the
+     * {@link PeerListener}s, in order with connection events.
      */
     public void runOnEventThread(Runnable task) {
         try {
@@ -295,7 +298,7 @@ public class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Runs a task on the listeners' thread after {@code delayMillis}. */
+    /** Runs a task after {@code delayMillis} on the thread that calls the {@link PeerListener}s. */
     public void runOnEventThreadAfter(long delayMillis, Runnable task) {
         try {
             var unused = loops.group().schedule(() -> runOnEventThread(task), delayMillis, TimeUnit.MILLISECONDS);

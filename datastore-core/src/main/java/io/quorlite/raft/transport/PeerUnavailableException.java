@@ -14,7 +14,7 @@ public final class PeerUnavailableException extends IOException {
         UNKNOWN
     }
 
-    /** The cause of the failure. */
+    /** The reason why a request to a peer got no regular response. */
     public enum Reason {
         /** There is no connection to the peer at the moment. */
         NOT_CONNECTED(Kind.UNSENT),
@@ -28,7 +28,7 @@ public final class PeerUnavailableException extends IOException {
         TIMEOUT(Kind.UNKNOWN),
         /** The connection was lost before the response arrived. */
         CONNECTION_LOST(Kind.UNKNOWN),
-        /** The peer's handler failed. */
+        /** The peer received the request, but its handler failed. */
         FAILED(Kind.UNKNOWN);
 
         private final Kind kind;
