@@ -104,7 +104,7 @@ final class MemberChanges {
                 result.completeExceptionally(translate(e));
             } catch (InterruptedException e) {
                 changeFinished();
-                result.completeExceptionally(new ReplicationException(Kind.STOPPED, "stopping"));
+                result.completeExceptionally(new ReplicationException(Kind.STOPPED, "the Raft node is stopping"));
                 Thread.currentThread().interrupt();
             }
         });

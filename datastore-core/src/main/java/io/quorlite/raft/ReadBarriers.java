@@ -190,7 +190,7 @@ final class ReadBarriers {
             @Override
             public void run(Status status) {
                 if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
-                    fail(Kind.STOPPED, "stopping");
+                    fail(Kind.STOPPED, "the Raft node is stopping");
                 } else {
                     retry(); // the entry is not known to be applied, so retry
                 }

@@ -174,7 +174,7 @@ final class Snapshots {
                         failure(new Status(RaftError.EBUSY, "another snapshot is still in progress")));
             }
         } catch (IllegalStateException | RejectedExecutionException e) {
-            done.completeExceptionally(new ReplicationException(Kind.STOPPED, "stopping"));
+            done.completeExceptionally(new ReplicationException(Kind.STOPPED, "the Raft node is stopping"));
         }
     }
 
