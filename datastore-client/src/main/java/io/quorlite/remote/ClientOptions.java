@@ -31,7 +31,10 @@ record ClientOptions(
     private static final int CONNECT_SECONDS = 5;
     private static final int CONNECT_SECONDS_MAX = 600;
 
-    /** All valid option names, including those that the driver itself has already processed. */
+    /**
+     * The names of all valid JDBC URL options, including {@code readLevel} and {@code transactionMode}, which the
+     * driver handles before this class parses the rest.
+     */
     private static final Set<String> NAMES = Set.of(
             "cacert",
             "cert",
@@ -73,10 +76,10 @@ record ClientOptions(
     }
 
     /**
-     * Checks that the password will not be sent unencrypted by accident.
+     * Checks that the user's password will not be sent unencrypted by accident.
      *
-     * @throws SessionException if it would go in plaintext to a non-loopback address, and the URL does not say
-     *     {@code tls=false}
+     * @throws SessionException if the password would be sent in plaintext to a non-loopback address, and the URL does
+     *     not contain {@code tls=false}
      */
     void requireSafe(HostAndPort address) throws SessionException {
         if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {

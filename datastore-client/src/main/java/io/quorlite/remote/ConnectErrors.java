@@ -36,7 +36,10 @@ final class ConnectErrors {
         };
     }
 
-    /** Maps the status of a failed login with user name and password. */
+    /**
+     * Converts the gRPC status of a failed login with user name and password to the exception that the application
+     * receives.
+     */
     static SessionException ofLogin(String address, String user, Status status) {
         return switch (status.getCode()) {
             case UNKNOWN, INVALID_ARGUMENT ->
@@ -65,7 +68,10 @@ final class ConnectErrors {
         return Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause);
     }
 
-    /** Returns the first line of the root cause's message, falling back to the status description or code. */
+    /**
+     * Returns a one-line description of a gRPC failure: the root cause's message, or else the status description or
+     * code.
+     */
     static String errorText(Status status) {
         @Nullable Throwable cause = causes(status).reduce((outer, inner) -> inner).orElse(null);
         String words = cause != null && cause.getMessage() != null

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC connection to a member's client port, used by one session. It connects on the first call.
+ * A gRPC connection to a member's client port, used by one SQL session. The channel connects on its first RPC.
  *
- * @param loop the connection's own event loop; null if it uses gRPC's shared one
+ * @param loop the connection's own Netty event loop; null if the connection uses gRPC's shared event loops
  */
 record GrpcConnection(ManagedChannel channel, @Nullable EventLoopGroup loop) implements AutoCloseable {
     /**
-     * The keepalive interval. A member that vanishes during a statement is detected after this time plus the ping
-     * timeout.
+     * The interval between gRPC keepalive pings. If a member becomes unreachable during a statement, the client notices
+     * after this interval plus the ping timeout.
      */
     private static final long PING_SECONDS = 20;
 
@@ -42,7 +42,7 @@ record GrpcConnection(ManagedChannel channel, @Nullable EventLoopGroup loop) imp
     }
 
     static GrpcConnection open(UnixDomainSocketAddress address) {
-        @SuppressWarnings("deprecation") // its replacement changed twice within Netty 4.x
+        @SuppressWarnings("deprecation") // Netty's successor of this class changed twice within 4.x
         EventLoopGroup loop = new EpollEventLoopGroup(1, new DefaultThreadFactory("sql-client", true));
         return new GrpcConnection(
                 build(NettyChannelBuilder.forAddress(

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The transport of one session: a gRPC stream on its own connection. Thread-safe. */
+/**
+ * The client's transport for one remote SQL session: a bidirectional gRPC stream on a dedicated connection.
+ * Thread-safe.
+ */
 final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implements SqlTransport {
     /**
      * The interval at which the client polls for the result of a slow statement. Polling also keeps the connection from
@@ -22,7 +25,10 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
      */
     private static final int WAIT_MILLIS = 20_000;
 
-    /** The size of the parts of a split message, which every server accepts. */
+    /**
+     * The chunk size for splitting a large request into several gRPC messages. Every server accepts gRPC messages of
+     * this size.
+     */
     private static final int PART_BYTES = 1 << 20;
 
     private final String address;
@@ -45,7 +51,7 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
     }
 
     /**
-     * Starts the stream. The future completes when the server accepts the client, or fails with a
+     * Starts the session's gRPC stream. The future completes when the server accepts the stream, or fails with a
      * {@link StatusException}.
      */
     CompletableFuture<Void> begin(Metadata headers) {
@@ -127,12 +133,17 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
         }
     }
 
-    /** Cancels a stream that the server has not accepted. */
+    /**
+     * Cancels the session's gRPC stream, for use if the server has rejected the stream or has not accepted it in time.
+     */
     void cancel() {
         call.cancel("the server did not accept the session", null);
     }
 
-    /** Half-closes the stream. The connection is closed after the server has closed its side. */
+    /**
+     * Ends the client's side of the gRPC stream (half-close). The connection is closed after the server has ended its
+     * side.
+     */
     @Override
     public void close() {
         synchronized (pending) {

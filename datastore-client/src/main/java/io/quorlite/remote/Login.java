@@ -12,16 +12,15 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A user name and password, which etcd's {@code Authenticate} RPC exchanges for a token. The request and response are
- * encoded by hand: generated classes would add protobuf to users' applications, where it causes version conflicts.
+ * encoded by hand, because generated classes would add a protobuf dependency to users' applications, which often causes
+ * version conflicts.
  */
 record Login(String name, String password) {
     private static final int NAME = 1;
     private static final int PASSWORD = 2;
     private static final int TOKEN = 2;
 
-    /**
-     * A protobuf wire type, like the next three constants. The wire type is in the lowest three bits of a field's tag.
-     */
+    /** The protobuf wire type of a varint field. A field's wire type is stored in the lowest three bits of its tag. */
     private static final int VARINT = 0;
 
     private static final int EIGHT_BYTES = 1;

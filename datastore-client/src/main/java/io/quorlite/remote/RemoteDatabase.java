@@ -22,20 +22,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database of a remote cluster. Each session has its own connection, to the first member that accepts it.
- * Thread-safe.
+ * The client's handle to an SQL database on a remote cluster. Each session opens its own connection, to the first
+ * member that accepts the session. Thread-safe.
  */
 public final class RemoteDatabase implements SessionSource {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The require-leader header: a member without a leader rejects the stream, so the client tries the next member. */
+    /**
+     * etcd's require-leader gRPC header. A member that has no leader rejects a stream with this header, so the client
+     * tries the next member.
+     */
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * A member to connect to.
+     * A cluster member that the client can connect to.
      *
-     * @param address the address as shown in error messages
+     * @param address the member's address as shown in error messages
      */
     private record Member(String address, Supplier<GrpcConnection> connection) {}
 
@@ -53,9 +56,10 @@ public final class RemoteDatabase implements SessionSource {
     }
 
     /**
-     * Creates a database that is reached through any of the given addresses. Does not connect.
+     * Creates a handle to a database that is reached through any of the given member addresses. Does not connect.
      *
-     * @throws SessionException if an address is malformed, or would expose the password
+     * @throws SessionException if an address is malformed, or if the password would be sent to it in plaintext without
+     *     {@code tls=false}
      */
     static RemoteDatabase of(String url, String database, List<String> addresses, ClientOptions options)
             throws SessionException {
@@ -144,11 +148,12 @@ public final class RemoteDatabase implements SessionSource {
         RemoteSession session = new RemoteSession(carrier, database, options.create());
         boolean there = false;
         try {
-            session.describe(""); // creates the database, or fails if it is missing
+            session.describe(""); // this first call creates the database, or fails if the database is missing
             there = true;
             return session;
         } catch (SessionException e) {
-            // A stopping node can report a conflict. No transaction exists yet, so the next host is tried.
+            // A node that is shutting down can report a conflict. No transaction exists yet, so treat the node as
+            // unreachable and try the next member.
             throw e.is(Condition.CONFLICT)
                     ? new SessionException(Condition.UNREACHABLE, String.valueOf(e.getMessage()))
                     : e;
@@ -160,7 +165,8 @@ public final class RemoteDatabase implements SessionSource {
     }
 
     /**
-     * Logs in and returns the token. Returns null if no user is configured or the cluster has authentication disabled.
+     * Authenticates with the URL's user and password, and returns the etcd auth token. Returns null if no user is
+     * configured or the cluster has authentication disabled.
      */
     private @Nullable String token(Member member, GrpcConnection connection) throws SessionException {
         if (options.user() == null) {

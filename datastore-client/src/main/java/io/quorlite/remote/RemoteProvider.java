@@ -6,7 +6,9 @@ import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
 import org.jspecify.annotations.Nullable;
 
-/** The driver's provider for URLs of the form {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE}. */
+/**
+ * The JDBC driver's session provider for network URLs of the form {@code jdbc:quorlite://HOST:PORT,HOST:PORT/DATABASE}.
+ */
 public final class RemoteProvider implements SessionProvider {
     @Override
     public @Nullable SessionSource find(DatabaseUrl url) throws SessionException {

@@ -9,10 +9,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A message on a session's gRPC stream, or one part of a split message. Used by both client and server.
+ * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. Used by both client and
+ * server.
  *
  * @param number the request number that the client assigns; the response has the same number
- * @param more whether another part of the same message follows
+ * @param more whether another chunk of the same message follows
  */
 @SuppressWarnings("ArrayRecordComponent") // frames are never compared
 public record SessionFrame(int number, boolean more, byte[] message) {

@@ -26,7 +26,8 @@ final class ClientInfo {
     }
 
     /**
-     * Returns {@code next} with one property changed. A null or empty value selects the default.
+     * Returns the transaction settings {@code next} with one client info property changed. A null or empty value
+     * selects the property's default.
      *
      * @throws IllegalArgumentException if the name or value is unknown
      */

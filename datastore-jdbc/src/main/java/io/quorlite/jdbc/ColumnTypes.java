@@ -39,8 +39,8 @@ final class ColumnTypes {
     private ColumnTypes() {}
 
     /**
-     * Returns the declared type name in upper case, without its length. If no type is declared, derives the name from
-     * the value. Never empty.
+     * Returns a column's declared type name in upper case, without a length such as {@code (20)}. If no type is
+     * declared, derives the name from {@code value}. Never empty.
      */
     static String name(@Nullable String declared, @Nullable Object value) {
         if (declared != null && !declared.isBlank()) {

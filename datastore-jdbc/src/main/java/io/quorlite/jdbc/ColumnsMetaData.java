@@ -17,9 +17,9 @@ final class ColumnsMetaData implements ResultSetMetaData {
     private final Supplier<@Nullable Object[]> row;
 
     /**
-     * Creates the metadata.
+     * Creates the metadata for a result set's columns.
      *
-     * @param row supplies the current row, or an empty array if there is none
+     * @param row supplies the result set's current row, or an empty array if there is none
      */
     ColumnsMetaData(List<Column> columns, Supplier<@Nullable Object[]> row) {
         this.columns = columns;

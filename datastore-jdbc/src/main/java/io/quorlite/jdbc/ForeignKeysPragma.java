@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed {@code PRAGMA foreign_keys}. The driver handles it, because it is a setting of the connection rather than
- * the database. Dumps and migrations that rebuild a table begin with it.
+ * A parsed {@code PRAGMA foreign_keys} statement. The driver handles this pragma itself, because it changes a setting
+ * of the connection rather than the database. SQL dumps, and migrations that rebuild a table, begin with this pragma.
  *
  * @param wanted the value to set; null if the pragma only queries the setting
  */
@@ -22,7 +22,7 @@ record ForeignKeysPragma(@Nullable Boolean wanted) {
     private static final int TOKENS_MAX = 6; // PRAGMA main.foreign_keys = ON
     private static final Set<String> ON = Set.of("on", "yes", "true");
 
-    /** Returns whether any of the statements may be this pragma. */
+    /** Returns whether any of the statements may be a {@code PRAGMA foreign_keys}. */
     static boolean isIn(List<SqlText> texts) {
         for (SqlText text : texts) {
             if (text.verb().equals("PRAGMA")
@@ -33,7 +33,7 @@ record ForeignKeysPragma(@Nullable Boolean wanted) {
         return false;
     }
 
-    /** Parses a statement, or returns null if it is not this pragma. */
+    /** Parses a {@code PRAGMA foreign_keys} statement. Returns null for any other statement. */
     static @Nullable ForeignKeysPragma of(SqlText text) {
         List<String> tokens = SqlTokens.first(text.sql(), TOKENS_MAX);
         int name = tokens.size() > 2 && tokens.get(2).equals(".") ? 3 : 1;
@@ -50,7 +50,12 @@ record ForeignKeysPragma(@Nullable Boolean wanted) {
         return ON.contains(value) || value.matches("0*[1-9]\\d*");
     }
 
-    /** Returns the result that SQLite would give, if {@code now} is the current setting. */
+    /**
+     * Returns the result that SQLite would return for this pragma: one row with the setting for a query, and no rows
+     * for an assignment.
+     *
+     * @param now whether foreign keys are currently enforced
+     */
     Result result(boolean now) {
         if (wanted != null) {
             return new Result(null, 0, null);

@@ -85,7 +85,10 @@ final class ObjectTypes {
         return value instanceof Number number ? number : decimal(value);
     }
 
-    /** Truncates a value to an integer, and checks that it is within the range. */
+    /**
+     * Truncates a column value to an integer, and checks that the result is between {@code least} and {@code most},
+     * inclusive.
+     */
     private static long integer(Object value, long least, long most) {
         if (value instanceof Long number && number >= least && number <= most) {
             return number;

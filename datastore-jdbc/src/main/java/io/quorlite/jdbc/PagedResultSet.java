@@ -22,9 +22,10 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
     private boolean closed;
 
     /**
-     * Creates a result set.
+     * Creates a result set over a row cursor.
      *
-     * @param statement null for rows that the driver generates, such as those of {@code DatabaseMetaData}
+     * @param statement the statement that produced the rows; null for rows that the driver generates, such as those of
+     *     {@code DatabaseMetaData}
      */
     PagedResultSet(@Nullable SessionStatement statement, List<Column> columns, RowCursor rows) {
         this.statement = statement;
@@ -32,7 +33,10 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
         this.rows = rows;
     }
 
-    /** Converts a raw value for {@code getObject()}. An integer becomes an {@link Integer} if it fits. */
+    /**
+     * Converts an SQLite value to the object that {@code getObject()} returns. An integer becomes an {@link Integer} if
+     * it fits.
+     */
     static @Nullable Object object(@Nullable Object value) {
         if (value instanceof Long number && number.intValue() == number) {
             return number.intValue();

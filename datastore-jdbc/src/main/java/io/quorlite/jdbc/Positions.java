@@ -3,7 +3,7 @@ package io.quorlite.jdbc;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 
-/** Converts JDBC's 1-based LOB positions to offsets. */
+/** Converts the 1-based positions of JDBC's {@code Blob} and {@code Clob} to 0-based offsets. */
 final class Positions {
     private Positions() {}
 

@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@code DataSource} for one replicated SQLite database. Each {@code getConnection()} opens a new connection. A
- * connection pool gains little if the node runs in this process. Thread-safe.
+ * connection pool gains little if the datastore is embedded in this process. Thread-safe.
  */
 public final class QuorliteDataSource implements DataSource {
     private final SessionSource database;
     private final Transaction transactions;
     private volatile int loginTimeoutSeconds;
 
-    /** Creates a data source with deferred transactions and linearizable reads. */
+    /**
+     * Creates a data source whose connections use linearizable reads and deferred transactions, which acquire the write
+     * lock at their first write.
+     *
+     * @param database opens the session behind each connection
+     */
     public QuorliteDataSource(SessionSource database) {
         this(database, Transaction.DEFERRED);
     }
@@ -39,8 +44,8 @@ public final class QuorliteDataSource implements DataSource {
 
     /**
      * Returns a data source for the same database whose transactions acquire the write lock when they begin, like
-     * {@code BEGIN IMMEDIATE}. They wait for other writers up front, which avoids most conflicts. A leader change, or
-     * a client that is idle for ten seconds, can still cause SQLState {@code 40001}.
+     * {@code BEGIN IMMEDIATE}. Such a transaction waits for other writers before it reads, which avoids most conflicts.
+     * It can still fail with SQLState {@code 40001} if the leader changes, or if its client is idle for ten seconds.
      */
     public QuorliteDataSource immediate() {
         return with(transactions.immediate(true));
@@ -78,8 +83,8 @@ public final class QuorliteDataSource implements DataSource {
     public void setLogWriter(@Nullable PrintWriter out) {}
 
     /**
-     * Returns the login timeout in seconds. The driver does not use it; it is stored for connection pools, which wait
-     * this long when they shut down.
+     * Returns the login timeout in seconds. The driver does not enforce the timeout. It stores the value only because
+     * connection pools read it back to decide how long to wait when they shut down.
      */
     @Override
     public int getLoginTimeout() {

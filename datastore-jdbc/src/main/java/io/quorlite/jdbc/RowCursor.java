@@ -18,7 +18,7 @@ final class RowCursor {
     private final long limit;
     private int pageRows;
     private Page page = NO_PAGE;
-    private int next; // index within the page
+    private int next; // index of the next row within the page
     private @Nullable Object[] row = NO_ROW;
     private long number; // 1-based number of the current row
     private boolean finished;
@@ -26,8 +26,9 @@ final class RowCursor {
     /**
      * Creates a cursor that is positioned before the first row.
      *
-     * @param conversation fetches further pages; null if there are none
-     * @param owner the statement that may cancel a fetch
+     * @param conversation the connection state through which further pages are fetched; null if there are no further
+     *     pages
+     * @param owner the JDBC statement whose {@code cancel()} can cancel a fetch
      * @param limit the maximum number of rows; 0 for no limit
      */
     RowCursor(@Nullable TransactionState conversation, Object owner, List<Rows> results, int pageRows, long limit) {

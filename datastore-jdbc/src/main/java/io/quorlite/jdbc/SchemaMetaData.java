@@ -33,7 +33,10 @@ final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMeta
         @Nullable Object @Nullable [] of(ResultSet found) throws SQLException;
     }
 
-    /** Runs a query and maps each of its rows with {@code row}. A row that is mapped to null is omitted. */
+    /**
+     * Runs a query on SQLite's schema, and returns a metadata result set with each row converted by {@code row}. A row
+     * that is converted to null is omitted.
+     */
     private ResultSet query(SchemaColumns columns, Row row, String sql, @Nullable Object... parameters)
             throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();

@@ -189,8 +189,8 @@ final class SessionConnection implements Connection {
     }
 
     /**
-     * Accepts any standard level, but transactions are always serializable. The {@link ReadLevel} controls how stale
-     * reads outside write transactions may be.
+     * Accepts any standard isolation level, but transactions are always serializable. The connection's
+     * {@link ReadLevel} controls how stale a read outside a write transaction may be.
      */
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
@@ -240,8 +240,8 @@ final class SessionConnection implements Connection {
     }
 
     /**
-     * Sets the network timeout. It also serves as a statement timeout, so the database cancels a slow statement and the
-     * connection stays open.
+     * Sets the network timeout. The value is also sent as each statement's timeout, so that the database cancels a slow
+     * statement and the connection stays open.
      */
     @Override
     public void setNetworkTimeout(@Nullable Executor executor, int millis) throws SQLException {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * statement.
  */
 final class SessionPreparedStatement extends SessionStatement implements Setters {
-    /** SQLite's own limit, {@code SQLITE_MAX_VARIABLE_NUMBER}. */
+    /** The maximum number of parameters in a statement, which is SQLite's {@code SQLITE_MAX_VARIABLE_NUMBER}. */
     private static final int MAX_PARAMETERS = 32_766;
 
     private static final Object UNSET = new Object();

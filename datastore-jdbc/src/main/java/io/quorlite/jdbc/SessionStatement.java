@@ -42,7 +42,7 @@ class SessionStatement extends StatementOptions {
         this.transactionState = transactionState;
     }
 
-    /** Executes an SQL string, and replaces the previous results with its results. */
+    /** Executes an SQL string, and replaces this JDBC statement's previous results with the new results. */
     final void run(String sql, List<@Nullable Object[]> parameters, GeneratedKeys wanted) throws SQLException {
         requireOpen();
         discardResults();
@@ -67,8 +67,8 @@ class SessionStatement extends StatementOptions {
     }
 
     /**
-     * Returns the inserted rowids. If they were not requested at execution, queries {@code last_insert_rowid()} for the
-     * last one.
+     * Returns the rowids that the last execution inserted, for {@code getGeneratedKeys()}. If the execution did not
+     * request generated keys, queries {@code last_insert_rowid()}, which gives only the last rowid.
      */
     private List<Rows> rowids() throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -165,7 +165,7 @@ class SessionStatement extends StatementOptions {
             throw SqlExceptions.unsupported(
                     "only CLOSE_CURRENT_RESULT is supported: a statement has one open result set at a time");
         }
-        getResultSet(); // so that its cursor is closed, too
+        getResultSet(); // creates the current result set if necessary, so that its cursor is closed below
         PagedResultSet open = currentResultSet;
         currentResultSet = null;
         if (open != null) {
@@ -181,8 +181,8 @@ class SessionStatement extends StatementOptions {
     }
 
     /**
-     * Returns the key columns that were requested by name, or otherwise the rowid of the last row that each statement
-     * inserted.
+     * Returns the generated keys of the last execution: the columns that were requested by name, or otherwise the rowid
+     * of the last row that each statement inserted.
      */
     @Override
     public ResultSet getGeneratedKeys() throws SQLException {
@@ -315,7 +315,10 @@ class SessionStatement extends StatementOptions {
         transactionState.cancel(this);
     }
 
-    /** Handles the closing of one of this statement's result sets, for {@code closeOnCompletion()}. */
+    /**
+     * Notifies this statement that one of its result sets was closed. Closes the statement if that was its current
+     * result set and {@code closeOnCompletion()} was called.
+     */
     final void closed(PagedResultSet result) throws SQLException {
         if (result == currentResultSet && isCloseOnCompletion()) {
             close();

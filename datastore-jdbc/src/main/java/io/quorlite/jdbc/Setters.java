@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code PreparedStatement} setters, which convert Java values to SQLite's storage classes. SQL type arguments are
- * ignored, because the column's affinity decides.
+ * ignored, because SQLite converts a value according to its column's type affinity.
  */
 interface Setters extends PreparedStatement {
     /** Sets a parameter to a value of one of SQLite's storage classes. */

@@ -13,8 +13,8 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
 
 /**
- * Converts session errors to the {@code SQLException} subclasses and SQLStates that Spring, Hibernate, jOOQ and
- * connection pools rely on.
+ * Converts a {@link SessionException} to the {@code SQLException} subclass and SQLState that Spring, Hibernate, jOOQ
+ * and connection pools rely on.
  */
 final class SqlExceptions {
     private SqlExceptions() {}

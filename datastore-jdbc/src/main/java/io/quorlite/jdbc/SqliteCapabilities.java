@@ -491,7 +491,10 @@ interface SqliteCapabilities extends DatabaseMetaData {
         return holdability == ResultSet.CLOSE_CURSORS_AT_COMMIT;
     }
 
-    /** Returns true only for serializable. Other levels can be set, but behave as serializable. */
+    /**
+     * Returns true only for {@code TRANSACTION_SERIALIZABLE}. A connection accepts the other isolation levels, but
+     * treats them as serializable.
+     */
     @Override
     default boolean supportsTransactionIsolationLevel(int level) {
         return level == Connection.TRANSACTION_SERIALIZABLE;

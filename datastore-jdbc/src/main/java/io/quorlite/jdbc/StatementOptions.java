@@ -23,7 +23,10 @@ abstract class StatementOptions implements Statement {
         return notNegative(fetchSize, "the fetch size") == 0 ? Request.PAGE_ROWS : fetchSize;
     }
 
-    /** Returns the number of rows to request in the first page. */
+    /**
+     * Returns the number of rows to request in the first page of a result: the page size for the fetch size, capped by
+     * {@code getMaxRows()}.
+     */
     final int firstPage() throws SQLException {
         int rows = pageRows(fetchSize);
         return maxRows == 0 ? rows : Math.min(rows, maxRows);
@@ -93,7 +96,10 @@ abstract class StatementOptions implements Statement {
         timeoutSeconds = notNegative(seconds, "the query timeout");
     }
 
-    /** Returns the stored setting, which has no effect: values are never truncated. */
+    /**
+     * Returns the value passed to {@code setMaxFieldSize()}. The limit has no effect: column values are never
+     * truncated.
+     */
     @Override
     public final int getMaxFieldSize() {
         return maxFieldSize;

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JDBC's transaction rules on top of a session. Without auto-commit, the first statement begins a transaction. If a
- * failure aborts a transaction, the application must roll back before it continues; otherwise the remaining statements
- * would be committed without the earlier ones. Threads that share a connection block each other, except in
- * {@link #cancel} and {@link #close}.
+ * The transaction state of one JDBC connection, which enforces JDBC's transaction rules on top of a {@link Session}.
+ * Without auto-commit, the first statement begins a transaction. If a failure aborts a transaction, the application
+ * must roll back before it continues; otherwise the remaining statements would be committed without the earlier ones.
+ * Threads that share a connection block each other, except in {@link #cancel} and {@link #close}.
  */
 final class TransactionState {
     private final Session session;
@@ -29,16 +29,17 @@ final class TransactionState {
     /** Whether the application expects a transaction to be open. */
     private boolean begun;
     /**
-     * The failure that aborted the transaction, kept until the application ends the transaction too; otherwise null.
+     * The failure that aborted the current transaction, kept until the application commits or rolls back; null if the
+     * transaction is not aborted.
      */
     private @Nullable SessionException abortCause;
 
-    /** The number of transactions that the application has ended. */
+    /** The number of transactions that the application has committed or rolled back on this connection. */
     private long endedCount;
     /** The number of savepoints created in the current transaction. */
     private int savepoints;
 
-    /** The failure that closed the connection; null if no call has failed that way. */
+    /** The failure that made the driver close this connection; null if no failure has closed it. */
     private volatile @Nullable SessionException broken;
 
     private volatile boolean closed;
@@ -52,7 +53,7 @@ final class TransactionState {
     /**
      * Executes an SQL string.
      *
-     * @param statement the JDBC statement, which is the only one that can cancel this execution
+     * @param statement the calling JDBC statement; only its {@code cancel()} can cancel this execution
      * @param rowids whether to return the rowids of inserted rows
      */
     synchronized Results execute(
@@ -84,8 +85,8 @@ final class TransactionState {
     }
 
     /**
-     * Handles a transaction control statement after the transaction was aborted. Returns true if it was a rollback,
-     * which is then complete.
+     * Handles a {@code COMMIT}, {@code BEGIN} or {@code ROLLBACK} statement that the application runs after its
+     * transaction was aborted. Returns true if the statement was a rollback, which this method has then performed.
      */
     private boolean endsAbortedTransaction(SqlText text) throws SQLException {
         if (text.commits()) {
@@ -111,8 +112,8 @@ final class TransactionState {
     }
 
     /**
-     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma, and sends
-     * the statements between two of them as one atomic request.
+     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma itself, and
+     * sends each sequence of other statements to the database as one atomic request.
      */
     private Results executeAroundPragmas(
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
@@ -126,7 +127,8 @@ final class TransactionState {
             }
             results.addAll(part(part, parameters, pageRows, timeoutMillis));
             part.clear();
-            if (pragma.wanted() != null && !session.inTransaction()) { // SQLite also ignores it inside a transaction
+            if (pragma.wanted() != null && !session.inTransaction()) {
+                // as in SQLite, the pragma has no effect inside a transaction
                 next = next.foreignKeys(pragma.wanted());
             }
             results.add(pragma.result(next.foreignKeys()));
@@ -186,7 +188,8 @@ final class TransactionState {
     synchronized void rollback() throws SQLException {
         requireOpenToEnd();
         if (session.gaveUp()) {
-            // A rollback needs no response, but a pool takes its success as a sign that the connection is usable.
+            // The transaction is already gone, but the rollback must still fail: a connection pool takes a successful
+            // rollback as proof that the connection is usable.
             throw SqlExceptions.of(closeIfBroken(connectionLost()));
         }
         if (autoCommit && abortCause == null && !session.inTransaction()) {
@@ -201,8 +204,9 @@ final class TransactionState {
     }
 
     /**
-     * Checks that the connection is open before a commit or rollback. An unknown outcome that closed the connection is
-     * reported again, because frameworks replace the error of a commit with the error of the rollback that follows it.
+     * Checks that the connection is open before a commit or rollback. If an "outcome unknown" error closed the
+     * connection, throws that error again: frameworks roll back after a failed commit and report only the rollback's
+     * error, which would hide the unknown outcome.
      */
     private void requireOpenToEnd() throws SQLException {
         SessionException cause = broken;
@@ -213,8 +217,9 @@ final class TransactionState {
     }
 
     /**
-     * Closes the connection if its session is permanently unusable, and returns the failure to report. That failure then has
-     * an SQLState of class 08, which makes pools evict the connection.
+     * Closes the connection if its session is permanently unusable, and returns the exception to throw for
+     * {@code failure}. If the connection is closed, the exception has an SQLState of class 08, which makes pools evict
+     * the connection.
      */
     private SessionException closeIfBroken(SessionException failure) {
         if (!session.gaveUp()) {
@@ -222,11 +227,11 @@ final class TransactionState {
         }
         SessionException reported = failure;
         if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) {
-            // both states imply a usable connection
+            // these two SQLStates would tell the application that the connection is still usable
             reported = connectionLost();
             reported.initCause(failure);
         } else if (!failure.sqlState().startsWith("08")) {
-            return failure; // the statement's own error; the next call reports the loss
+            return failure; // report the statement's own error now; the next call reports the lost connection
         }
         broken = reported;
         session.close();
@@ -252,8 +257,8 @@ final class TransactionState {
     }
 
     /**
-     * Returns the next savepoint number. Numbers restart in each transaction, so that the database can reuse its
-     * prepared statements.
+     * Returns the number from which the next savepoint's SQL name is derived. Numbers restart in each transaction, so
+     * that the same SQL strings recur and the database can reuse its prepared statements.
      */
     synchronized int nextSavepoint() {
         return ++savepoints;
@@ -354,7 +359,8 @@ final class TransactionState {
     }
 
     /**
-     * Runs a call on the session, and records whether its failure aborted the transaction.
+     * Runs a call on the session. If the call fails and the database has thereby ended a transaction that the
+     * application expects to be open, marks the transaction as aborted.
      *
      * @param goesOn whether the application expects a transaction to be open after the call
      */

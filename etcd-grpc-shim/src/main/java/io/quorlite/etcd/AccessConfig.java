@@ -14,14 +14,17 @@ import javax.naming.ldap.Rdn;
  * @param tokens the kind of token that is issued after a password login
  * @param bcryptCost the bcrypt cost factor, 4 to 31, like etcd's {@code --bcrypt-cost}; each step doubles the work to
  *     check a password
- * @param holders maps a client certificate to the caller of requests that carry no token, like etcd's
+ * @param holders maps a client's TLS certificate to its identity, for requests that carry no token, like etcd's
  *     {@code --client-cert-auth}
  * @param socketsAreTrusted whether Unix socket clients that send no token have all permissions, so that only the
  *     socket's file permissions restrict access
  */
 public record AccessConfig(
         TokenSettings tokens, int bcryptCost, Function<X509Certificate, Caller> holders, boolean socketsAreTrusted) {
-    /** Simple tokens, bcrypt cost 10, the certificate's common name as the user, and no trust in Unix sockets. */
+    /**
+     * The default settings: etcd's simple tokens, bcrypt cost 10, a client certificate's common name as the user name,
+     * and no special permissions for Unix socket clients.
+     */
     public static final AccessConfig DEFAULT =
             new AccessConfig(TokenSettings.SIMPLE, Passwords.COST, AccessConfig::commonName, false);
 

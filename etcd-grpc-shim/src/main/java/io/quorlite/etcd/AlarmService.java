@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * response, but the alarm reappears while its cause persists. Thread-safe.
  */
 final class AlarmService {
-    /** The longest wait for the leader. Shorter than the 5 s timeout of {@code etcdctl}. */
+    /**
+     * How long a request to list alarms waits to catch up with the leader. Shorter than the 5 s timeout of
+     * {@code etcdctl}.
+     */
     private static final int LEADER_SECONDS_MAX = 2;
 
     private final Datastore store;
@@ -42,8 +45,8 @@ final class AlarmService {
     }
 
     /**
-     * Tries to catch up with the leader so that the alarms are current. Completes normally without a leader too, and
-     * the local alarms are then reported.
+     * Tries to catch up with the leader, so that the alarms listed afterwards are current. If no leader responds in
+     * time, the future still succeeds, and this member's possibly stale alarms are listed.
      */
     private CompletableFuture<?> syncWithLeader() {
         gate.store().rights().requireUser();

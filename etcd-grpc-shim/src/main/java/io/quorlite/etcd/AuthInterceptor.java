@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates every client call and rejects it if {@link CallRules} forbids it.
+ * Authenticates every gRPC call, and rejects the call if the method's rule in {@link CallRules} forbids it.
  *
- * <p>The store checks the permissions that depend on the request. Services must therefore use the caller's
- * {@link StoreClient} from this class, never the {@link Datastore} directly.
+ * <p>Permissions that depend on the request, such as key ranges, are checked by the store. Services must therefore use
+ * the caller's {@link StoreClient} from this class, never the {@link Datastore} directly.
  *
- * <p>While authentication is disabled, calls pass unchecked. A token is still looked up first, because this member may
- * not yet have applied the entry that enabled authentication. Thread-safe.
+ * <p>While authentication is disabled, calls pass unchecked. If such a call carries a token, the token is still looked
+ * up first, because this member may not yet have applied the log entry that enabled authentication. Thread-safe.
  */
 final class AuthInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -47,7 +47,10 @@ final class AuthInterceptor implements ServerInterceptor {
 
     private static final Context.Key<StoreClient> CLIENT = Context.key("store-client");
 
-    /** Set if a call is served although its token is unknown. */
+    /**
+     * The gRPC context key that marks a watch stream whose auth token is invalid. Such a stream is accepted, and each
+     * of its watches is rejected.
+     */
     private static final Context.Key<Boolean> UNKNOWN_TOKEN = Context.key("strange-token");
 
     private final Datastore store;
@@ -62,14 +65,14 @@ final class AuthInterceptor implements ServerInterceptor {
         this.anonymous = store.client(Caller.NOBODY);
     }
 
-    /** Creates a gate with the default settings and etcd's simple tokens. */
+    /** Creates an interceptor with the default authentication settings and etcd's simple tokens. */
     AuthInterceptor(Datastore store) {
         this(store, AccessConfig.DEFAULT, CallerTokens.simple(store.logins()));
     }
 
     /**
-     * Returns the store client for the caller of the current gRPC call. Must be called on the thread that received the
-     * request.
+     * Returns a {@link StoreClient} that acts with the permissions of the current gRPC call's user. Must be called on
+     * the thread that received the request.
      */
     StoreClient store() {
         StoreClient named = CLIENT.get();
@@ -81,7 +84,11 @@ final class AuthInterceptor implements ServerInterceptor {
         return UNKNOWN_TOKEN.get() == null ? store().watch(sink) : new RejectingWatchStream(sink, store::revision);
     }
 
-    /** Wraps {@code service} with this interceptor. Fails if one of its methods has no entry in {@link CallRules}. */
+    /**
+     * Wraps {@code service} with this interceptor.
+     *
+     * @throws IllegalStateException if a method of the service has no authorization rule in {@link CallRules}
+     */
     BindableService guard(BindableService service) {
         ServerServiceDefinition definition = ServerInterceptors.intercept(service.bindService(), this);
         definition.getMethods().stream()
@@ -153,7 +160,7 @@ final class AuthInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Starts or rejects the call according to the result of the token lookup.
+     * Starts or rejects a gRPC call according to the result of looking up its auth token.
      *
      * @param found the token lookup, which must be complete
      */
@@ -180,7 +187,10 @@ final class AuthInterceptor implements ServerInterceptor {
                 : reject(call, StatusMapper.INVALID_TOKEN);
     }
 
-    /** Defers the call until the token lookup completes, which may wait for this member to catch up with the log. */
+    /**
+     * Defers the start of a gRPC call until the lookup of its auth token completes. The lookup may wait for this member
+     * to catch up with the Raft log.
+     */
     private static <Q> ServerCall.Listener<Q> defer(
             CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
         DeferredCall<Q> late = new DeferredCall<>();

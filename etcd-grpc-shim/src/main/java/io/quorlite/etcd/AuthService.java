@@ -67,8 +67,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Hashes the password, then applies the change that is built from the hash.
+     * Hashes a password with bcrypt, then adds or updates a user with that hash and responds to the client.
      *
+     * @param change builds the auth change from the password hash
      * @param password null if the user has no password
      */
     private <R> void change(

@@ -12,17 +12,20 @@ import java.util.stream.Stream;
  * the table; otherwise the server does not start.
  */
 enum CallRules {
-    /** Any client, authenticated or not. */
+    /** The rule for gRPC methods that any client may call, authenticated or not. */
     ANYBODY,
-    /** Any authenticated user. */
+    /** The rule for gRPC methods that any authenticated user may call. */
     USERS,
-    /** Users with the root role. */
+    /** The rule for gRPC methods that only users with the root role may call. */
     ROOT,
-    /** Depends on the request, usually on its keys. The store checks the caller's permissions. */
+    /**
+     * The rule for gRPC methods whose required permissions depend on the request, usually on its keys. The store checks
+     * those permissions when it handles the request.
+     */
     BY_REQUEST,
     /**
-     * Like {@link #BY_REQUEST}, but a stream with an unknown token is accepted, and each of its watches is rejected
-     * instead.
+     * The rule for etcd's Watch RPC: the store checks the permissions for each watch's keys. A stream with an invalid
+     * token is accepted, and each of its watches is rejected instead.
      */
     WATCH;
 
@@ -89,9 +92,10 @@ enum CallRules {
     }
 
     /**
-     * Checks the permissions that do not depend on the request.
+     * Checks that the caller satisfies this rule's requirement to be an authenticated user or to have the root role.
+     * Permissions that depend on the request are not checked here.
      *
-     * @throws AuthException if a caller with these permissions may not call the method
+     * @throws AuthException if the caller may not call the method
      */
     void require(Rights rights) {
         switch (this) {
@@ -101,7 +105,7 @@ enum CallRules {
         }
     }
 
-    /** Returns the rule for a method, given as {@code package.Service/Method}. */
+    /** Returns the authorization rule for a gRPC method, given as {@code package.Service/Method}. */
     static CallRules of(String method) {
         CallRules rule = TABLE.get(method);
         if (rule == null) {

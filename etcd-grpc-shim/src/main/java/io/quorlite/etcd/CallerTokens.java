@@ -24,7 +24,8 @@ interface CallerTokens {
     void renew(String token);
 
     /**
-     * Returns an implementation of etcd's simple tokens: random strings that every member stores while they are in use.
+     * Returns an implementation of etcd's simple tokens: random strings that every member stores until they expire from
+     * disuse.
      */
     static CallerTokens simple(Logins logins) {
         return new CallerTokens() {

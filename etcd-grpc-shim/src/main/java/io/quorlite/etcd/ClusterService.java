@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * etcd's Cluster service. As in etcd, a member that has been added but not started is listed without a name. Unlike in
- * etcd, it does not count towards the quorum: it joins the Raft group only after it responds. More members can
- * therefore be added at once than etcd allows. Thread-safe.
+ * etcd, such a member does not count towards the quorum, because it joins the Raft group only after it responds. More
+ * members can therefore be added at once than etcd allows. Thread-safe.
  */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     /** The revision in response headers. Membership is not part of the key space and has no revision. */
@@ -83,7 +83,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setHeader(mapper.header(NO_REVISION))
                         .addAllMembers(members.stream()
                                 .filter(member ->
-                                        member.getID() != request.getID()) // a member never learns of its own removal
+                                        // a member that removes itself would still list itself
+                                        member.getID() != request.getID())
                                 .toList())
                         .build());
     }
@@ -127,7 +128,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .asRuntimeException());
     }
 
-    /** Throws etcd's error for the outcome, unless the change succeeded. */
+    /** Throws etcd's error for the outcome of a membership change, unless the change succeeded. */
     private static void require(MemberOutcome outcome, boolean learner) {
         Status refusal = switch (outcome) {
             case DONE -> Status.OK;
@@ -159,7 +160,9 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return Status.UNKNOWN.withDescription("etcdserver: re-configuration failed due to not enough started members");
     }
 
-    /** Returns the current and the expected members, sorted by ID as in etcd. */
+    /**
+     * Returns the cluster's members, including those that were added but have not started yet, sorted by ID as in etcd.
+     */
     private List<Member> members() {
         Stream<Member> there = store.members().stream()
                 .map(member -> Member.newBuilder()

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener for a call whose start is deferred. gRPC holds back messages until the real handler requests them, but may
- * then deliver them before the handler has returned its listener. Such events are buffered and forwarded afterwards.
- * Confined to the connection's event loop.
+ * A gRPC listener that stands in for the real handler while a call waits for its auth token to be looked up. gRPC can
+ * deliver call events before the real handler has returned its own listener, so this class buffers those events and
+ * forwards them afterwards. Confined to the connection's event loop.
  */
 final class DeferredCall<Q> extends ServerCall.Listener<Q> {
     private final Queue<Consumer<ServerCall.Listener<Q>>> buffered = new ArrayDeque<>(4);
@@ -18,7 +18,7 @@ final class DeferredCall<Q> extends ServerCall.Listener<Q> {
     private boolean cancelled;
 
     /**
-     * Starts the call and forwards the buffered events.
+     * Starts the real handler of the deferred gRPC call, and forwards the buffered events to it.
      *
      * @param serving starts the real handler; not invoked if the call was cancelled
      */

@@ -19,11 +19,11 @@ import io.quorlite.turns.WaitQueue;
 import io.quorlite.turns.Waiter;
 
 /**
- * etcd's Election service. The first candidate in the queue for a name is the leader and can proclaim a value.
- * Thread-safe.
+ * etcd's Election service. Candidates queue under an election name; the first in the queue is that election's leader
+ * and can proclaim a value. Thread-safe.
  */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    /** The gRPC method whose calls may wait indefinitely. */
+    /** The full name of the Campaign RPC, whose calls may wait indefinitely to win an election. */
     static final String BLOCKING_METHOD = "v3electionpb.Election/Campaign";
 
     private final ProtoMapper mapper;

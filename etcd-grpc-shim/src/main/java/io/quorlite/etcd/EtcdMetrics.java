@@ -51,9 +51,9 @@ final class EtcdMetrics {
     private final AtomicReference<@Nullable CompletableFuture<HttpReply>> inFlight = new AtomicReference<>();
 
     /**
-     * Creates the renderer.
+     * Creates the renderer of the {@code /metrics} response.
      *
-     * @param clusterVersion the cluster version as major.minor.patch
+     * @param clusterVersion the etcd cluster version to report, as major.minor.patch
      */
     EtcdMetrics(Datastore store, CallCounts calls, String version, String clusterVersion) {
         this.store = store;
@@ -63,8 +63,8 @@ final class EtcdMetrics {
     }
 
     /**
-     * Renders the metrics off the event loops, because rendering takes a millisecond or more. Concurrent callers share
-     * one response.
+     * Renders the {@code /metrics} response on a background thread, because rendering takes a millisecond or more and
+     * would block an event loop. Concurrent callers share one response.
      */
     CompletableFuture<HttpReply> render() {
         CompletableFuture<HttpReply> mine = new CompletableFuture<>();

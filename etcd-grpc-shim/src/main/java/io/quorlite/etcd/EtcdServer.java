@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a {@link Datastore} through the etcd v3 API: gRPC, the HTTP probes and metrics, all on the same addresses.
- * Stopping the server does not close the store. Thread-safe.
+ * Serves a {@link Datastore} through the etcd v3 API: gRPC, the HTTP health checks ({@code /health}, {@code /livez},
+ * {@code /readyz}) and {@code /metrics}, all on the same addresses. Stopping the server does not close the store.
+ * Thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
@@ -111,7 +112,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Handles a request for etcd's HTTP probes or metrics on behalf of another HTTP server in this process.
+     * Handles a request for etcd's HTTP health checks ({@code /health}, {@code /livez}, {@code /readyz}),
+     * {@code /version} or {@code /metrics}, so that another HTTP server in this process can serve those paths too.
      *
      * @param method the HTTP method
      * @param uri the request path, optionally with a query

@@ -43,8 +43,8 @@ public record EtcdServerConfig(
         Set<String> pageOrigins,
         AccessConfig access) {
     /**
-     * The newest etcd version whose features are fully implemented. Reporting it enables the watch progress features of
-     * a Kubernetes API server.
+     * The etcd version that the server reports by default: the newest one whose features are fully implemented. A
+     * Kubernetes API server that sees this version enables its features that rely on watch progress notifications.
      */
     public static final String DEFAULT_VERSION = "3.6.8";
 
@@ -125,7 +125,10 @@ public record EtcdServerConfig(
         return security == null ? null : new ConnectionSecurity(security.identity(), security.check());
     }
 
-    /** Returns the settings that concern the listener rather than the services. */
+    /**
+     * Returns the subset of these settings that the gRPC server's network layer needs: addresses, TLS, limits and CORS
+     * origins.
+     */
     PortConfig port(ClientLimits limits) {
         return new PortConfig(
                 listen,
@@ -184,7 +187,10 @@ public record EtcdServerConfig(
             return this;
         }
 
-        /** Sets the store's election timeout, which determines when calls that require a leader are rejected. */
+        /**
+         * Sets the election timeout that the store is configured with. After three such timeouts without a leader, but
+         * no sooner than three seconds, the server rejects calls that require a leader.
+         */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
             return this;

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** etcd's gRPC services, HTTP probes and error mapping for a {@link Datastore}. */
+/**
+ * The etcd API of a {@link Datastore}, as plugged into the gRPC server: the gRPC services, the HTTP health and metrics
+ * endpoints, and the mapping of exceptions to gRPC statuses.
+ */
 final class EtcdServices implements ServiceFamily {
     private final WatchService watches;
     private final MaintenanceService maintenance;
@@ -32,9 +35,9 @@ final class EtcdServices implements ServiceFamily {
     private final Map<String, HttpPostMethod> posts;
 
     /**
-     * Creates the services.
+     * Creates etcd's services for a store.
      *
-     * @param calls the server's call counters, for the metrics endpoint
+     * @param calls the server's gRPC call counters, for the metrics endpoint
      * @param watchBytesMax the limit of queued events over all watch clients, in bytes
      */
     EtcdServices(
@@ -67,7 +70,8 @@ final class EtcdServices implements ServiceFamily {
                 new SessionHost(store.databases()::source, HostLimits.ofThisProcess()),
                 () -> {
                     StoreClient client = gate.store();
-                    return () -> client.rights().requireRoot(); // checked on every SQL call, so revocation takes effect
+                    // checked on every SQL call, so that revoking root affects open sessions
+                    return () -> client.rights().requireRoot();
                 },
                 StatusMapper::of);
         this.services = Stream.<BindableService>of(

@@ -31,7 +31,7 @@ final class FileStreamer<R> {
     private final Message<R> message;
     private final Duration idleTimeout;
 
-    /** A factory of the message that carries one chunk. */
+    /** Builds the gRPC response message that carries one chunk of the file. */
     @FunctionalInterface
     interface Message<R> {
         R of(ByteString part, long remainingBytes);
@@ -44,10 +44,10 @@ final class FileStreamer<R> {
     }
 
     /**
-     * Creates the sender. Must be called on the thread that received the request.
+     * Creates a streamer for one gRPC call. Must be called on the thread that received the request.
      *
-     * @param idleTimeout how long the client may read nothing; limited because the file occupies disk space until it is
-     *     sent
+     * @param idleTimeout how long the client may read nothing before the call fails; limited because the file occupies
+     *     disk space until it is sent
      */
     FileStreamer(ServerCallStreamObserver<R> client, Message<R> message, Duration idleTimeout) {
         this.client = client;
@@ -91,7 +91,7 @@ final class FileStreamer<R> {
         return StatusMapper.of(failure);
     }
 
-    /** Waits until the transport is ready. Returns false if the client has cancelled the call. */
+    /** Waits until the gRPC stream can accept another message. Returns false if the client has cancelled the call. */
     private synchronized boolean awaitReady() {
         long deadlineNanos = System.nanoTime() + idleTimeout.toNanos();
         while (!client.isReady() && !client.isCancelled()) {

@@ -31,7 +31,10 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         client.onCompleted();
     }
 
-    /** Sends the status once and keeps the stream open, because the status does not change until the server stops. */
+    /**
+     * Sends the health status once and keeps the stream open, because the status does not change until the server
+     * stops.
+     */
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> client) {
         client.onNext(response(request.getService().isEmpty() ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN));

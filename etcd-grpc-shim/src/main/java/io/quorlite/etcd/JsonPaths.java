@@ -10,7 +10,10 @@ import java.util.Map;
 
 /** The HTTP paths of etcd's JSON API (its gRPC gateway). */
 final class JsonPaths {
-    /** The path prefix from before etcd 3.4. Clients probe for the prefix to use, and etcd accepts both. */
+    /**
+     * The path prefix of etcd's JSON API before etcd 3.4. Clients try the prefixes to find one that works, and etcd
+     * accepts both this one and {@code /v3/}.
+     */
     private static final String LEGACY_PREFIX = "/v3beta/";
 
     private static final String PREFIX = "/v3/";

@@ -26,7 +26,10 @@ final class JwtTokens implements CallerTokens {
     private static final String NOT_BEFORE = "nbf";
     private static final String EXPIRES = "exp";
 
-    /** The size limit of the cache of verified tokens. Verifying a signature costs more than a small read. */
+    /**
+     * The maximum number of verified tokens in the cache. The cache exists because verifying a token's signature takes
+     * longer than serving a small read.
+     */
     private static final int CACHE_SIZE_MAX = 1_000;
 
     private final JwtKey key;
@@ -55,8 +58,8 @@ final class JwtTokens implements CallerTokens {
     }
 
     /**
-     * Verifies the token, then waits for this member to reach the token's auth revision, because the user may have just
-     * been created.
+     * Verifies a JWT and returns its user, or empty if the token is invalid or expired. Waits for this member to apply
+     * the token's auth revision, because the user may have just been created on another member.
      */
     @Override
     public CompletableFuture<Optional<Caller>> find(String token) {

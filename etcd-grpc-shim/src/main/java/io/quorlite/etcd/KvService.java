@@ -42,7 +42,10 @@ final class KvService extends KVGrpc.KVImplBase {
         this.answers = answers;
     }
 
-    /** Returns the service definition, in which Range and RangeStream send pre-encoded responses. */
+    /**
+     * Returns the gRPC definition of the KV service, with Range and RangeStream replaced by handlers that encode rows
+     * directly to bytes instead of building protobuf objects.
+     */
     ServerServiceDefinition definition() {
         MethodDescriptor<RangeRequest, EncodedReply> range = encoded(KVGrpc.getRangeMethod());
         MethodDescriptor<RangeRequest, EncodedReply> inParts = encoded(KVGrpc.getRangeStreamMethod());
@@ -135,7 +138,8 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     /**
-     * Builds the response to a read-only transaction, which is subject to the same response memory limit as a range.
+     * Builds the response to a read-only transaction. Like a Range response, it is rejected if it does not fit into the
+     * memory limit for responses that clients have not read yet.
      */
     private TxnResponse replyToRead(TxnResult result) {
         TxnResponse reply = mapper.reply(result);

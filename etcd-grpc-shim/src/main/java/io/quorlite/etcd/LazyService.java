@@ -39,9 +39,10 @@ final class LazyService implements BindableService {
     private volatile @Nullable ServerServiceDefinition bound;
 
     /**
-     * Creates the lazy wrapper.
+     * Wraps a gRPC service without binding it yet.
      *
-     * @param name the fully qualified service name; its methods are taken from {@link CallRules}
+     * @param name the fully qualified service name, by which the service's method names are looked up in
+     *     {@link CallRules}
      */
     LazyService(String name, BindableService service) {
         this.name = name;

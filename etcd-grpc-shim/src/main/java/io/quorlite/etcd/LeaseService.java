@@ -100,15 +100,15 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     /**
-     * One client's keep-alive stream. The next request is read only after the previous one has been answered and the
-     * transport is ready, so responses stay in order and little is buffered. The monitor guards the stream's state,
-     * because responses arrive on the store's threads.
+     * One client's lease keep-alive stream. The next request is read only after the previous response was sent and the
+     * client can accept more, so responses stay in order and little is buffered. This object's monitor guards its
+     * state, because renewals complete on the store's threads.
      */
     private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
         private final StoreClient caller = gate.store();
         private boolean responsePending;
-        /** Whether reading the next request is deferred until the client has read its responses. */
+        /** Whether the next keep-alive request must be read as soon as the client has read its pending responses. */
         private boolean requestDue;
 
         private boolean halfClosed;
@@ -127,8 +127,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             synchronized (this) {
                 responsePending = true;
             }
-            // Build the header before renewing: a client must not see a lease alive at a revision at which it was
-            // revoked.
+            // Read the header's revision before renewing. A later revision could be one at which the lease was already
+            // revoked, and the response would show the lease as alive at that revision.
             ResponseHeader header = mapper.header(store.revision());
             var unused = caller.keepLeaseAlive(request.getID()).whenComplete((ttl, failure) -> {
                 if (failure == null) {

@@ -9,9 +9,9 @@ import io.quorlite.etcd.proto.lock.UnlockResponse;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 
-/** etcd's Lock service. The first client in the queue for a name holds the lock. Thread-safe. */
+/** etcd's Lock service. Clients queue under a lock name, and the first in the queue holds the lock. Thread-safe. */
 final class LockService extends LockGrpc.LockImplBase {
-    /** The gRPC method whose calls may wait indefinitely. */
+    /** The full name of the Lock RPC, whose calls may wait indefinitely to acquire a lock. */
     static final String BLOCKING_METHOD = "v3lockpb.Lock/Lock";
 
     private final AuthInterceptor gate;

@@ -41,8 +41,8 @@ import java.util.regex.Pattern;
  */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /**
-     * The limit of snapshot sender threads. The store enforces a lower limit on concurrent snapshots, with its own
-     * error.
+     * The maximum number of threads that stream snapshots to clients. The store's own limit on concurrent snapshots is
+     * lower, so a client normally gets the store's error first.
      */
     private static final int SNAPSHOT_THREADS_MAX = 4;
 
@@ -128,7 +128,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 done -> MoveLeaderResponse.getDefaultInstance());
     }
 
-    /** Maps a failed leadership transfer to a status. An unreachable target gets the same error as an unknown one. */
+    /**
+     * Maps a failed leadership transfer to etcd's gRPC status. An unreachable target member gets the same error as an
+     * unknown member.
+     */
     private static Status transferFailure(Throwable failure) {
         DatastoreException.Kind kind =
                 StatusMapper.unwrap(failure) instanceof DatastoreException refused ? refused.kind() : null;
@@ -173,7 +176,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 client, () -> store.defragment(DEFRAGMENT_MAX), result -> DefragmentResponse.getDefaultInstance());
     }
 
-    /** Streams a snapshot file, with its hash at the end, that {@code etcdutl snapshot restore} accepts. */
+    /**
+     * Streams a snapshot of the key-value store in etcd's file format, with a hash at the end, so that
+     * {@code etcdutl snapshot restore} accepts it.
+     */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
         FileStreamer<SnapshotResponse> sent = new FileStreamer<>(
@@ -193,7 +199,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .build();
     }
 
-    /** Aborts the snapshot transfers that are in progress. */
+    /** Aborts the client snapshot downloads that are in progress. */
     void stop() {
         snapshots.shutdownNow();
     }

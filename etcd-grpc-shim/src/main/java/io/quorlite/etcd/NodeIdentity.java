@@ -3,7 +3,7 @@ package io.quorlite.etcd;
 import java.util.function.LongSupplier;
 
 /**
- * The member information in every response header. Thread-safe.
+ * The cluster ID, member ID and Raft term that go into every etcd response header. Thread-safe.
  *
  * @param raftTerm supplies the member's current Raft term
  */

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /** Authenticates users by password and issues tokens. Thread-safe and non-blocking. */
 final class PasswordLogin {
     /**
-     * The limit of login attempts. If the password changes while it is being verified, the login is retried against the
-     * new hash.
+     * The maximum number of times that one login verifies the password. If the password changes while it is being
+     * verified, the login is retried against the new hash.
      */
     private static final int ATTEMPTS_MAX = 3;
 
@@ -75,7 +75,8 @@ final class PasswordLogin {
         if (!(unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
             return CompletableFuture.failedFuture(failure);
         }
-        AuthException failed = failed(user); // log now, so that a long name is not retained while queued
+        // log now, so that the queued bcrypt check does not retain a possibly long user name
+        AuthException failed = failed(user);
         return passwords.checkAgainstDummy(password, call).thenCompose(no -> CompletableFuture.failedFuture(failed));
     }
 

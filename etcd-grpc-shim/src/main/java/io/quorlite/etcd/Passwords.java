@@ -29,8 +29,8 @@ final class Passwords {
 
     private static final int THREADS_MAX = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     /**
-     * The queue limit. It is high because all clients of a large installation may log in at once, for example after a
-     * password change.
+     * The maximum number of bcrypt operations that wait for a thread. It is high because all clients of a large
+     * installation may log in at once, for example after a password change.
      */
     static final int QUEUE_SIZE_MAX = 10_000;
 
@@ -48,7 +48,7 @@ final class Passwords {
             new DefaultThreadFactory("etcd-password", true, Thread.MIN_PRIORITY));
 
     /**
-     * Creates the hasher.
+     * Creates the password hasher and its thread pool.
      *
      * @param cost the bcrypt cost factor; each step doubles the time
      */
@@ -79,7 +79,7 @@ final class Passwords {
     /**
      * Checks a password against a bcrypt hash.
      *
-     * @param password the result of {@link #truncated}
+     * @param password the password's bytes, cut to bcrypt's limit by {@link #truncated}
      * @param call the gRPC call's context; the check is skipped if the call is cancelled while queued
      */
     CompletableFuture<Boolean> matches(byte[] password, String hash, Context call) {
@@ -96,7 +96,10 @@ final class Passwords {
         return matches(password, dummyHash, call);
     }
 
-    /** Runs {@code work} on the bcrypt pool, unless the call is cancelled while queued. */
+    /**
+     * Runs {@code work} on the bcrypt thread pool, unless the gRPC call that needs it is cancelled while the work is
+     * queued.
+     */
     private <T> CompletableFuture<T> run(Context call, Supplier<T> work) {
         try {
             return CompletableFuture.supplyAsync(

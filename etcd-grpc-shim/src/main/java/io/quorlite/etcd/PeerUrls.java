@@ -15,8 +15,9 @@ final class PeerUrls {
     }
 
     /**
-     * Returns the single address that {@code urls} denote, or empty if they are invalid or denote none or several. Both
-     * http and https are accepted, because the cluster, not the joining member, decides whether peers use TLS.
+     * Converts a member's peer URLs to its one peer address. Returns empty if the list is empty, contains an invalid
+     * URL, or names several addresses. Both http and https are accepted, because the cluster, not the joining member,
+     * decides whether peers use TLS.
      */
     static Optional<PeerAddress> address(List<String> urls) {
         List<Optional<PeerAddress>> addresses =

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * etcd's HTTP probes, with byte-identical responses: {@code /health}, {@code /version}, and {@code /livez} and
- * {@code /readyz} with a subpath for each check. Thread-safe.
+ * etcd's HTTP health and version endpoints, with responses that are byte-identical to etcd's: {@code /health},
+ * {@code /version}, and {@code /livez} and {@code /readyz} with a subpath for each check. Thread-safe.
  */
 final class Probes {
     private static final String OK = "";
@@ -24,8 +24,8 @@ final class Probes {
     private final String clusterVersion;
 
     /**
-     * The named checks of each path, in output order. A check completes with {@link #OK} or with a description of the
-     * problem.
+     * The health checks that each HTTP path runs, by check name and in output order. A check completes with {@link #OK}
+     * or with a description of the problem.
      */
     private final Map<String, Map<String, Supplier<CompletableFuture<String>>>> checks = new LinkedHashMap<>();
 
@@ -45,7 +45,7 @@ final class Probes {
         return alarms.stream().anyMatch(alarm -> alarm.startsWith(name));
     }
 
-    /** Returns the handler of each path. */
+    /** Returns the handlers of the HTTP health and version endpoints, keyed by path. */
     Map<String, ServiceFamily.Probe> byPath() {
         Map<String, ServiceFamily.Probe> all = new HashMap<>();
         checks.forEach((path, group) -> all.put(path, query -> checkAll(group, query)));
@@ -67,7 +67,7 @@ final class Probes {
         CompletableFuture<List<String>> lines = done(new ArrayList<>());
         for (Map.Entry<String, Supplier<CompletableFuture<String>>> check : group.entrySet()) {
             if (group.size() == 1 || !excluded.contains(check.getKey())) {
-                // Run the checks sequentially, so that a probe adds little load to a struggling node.
+                // Run the checks sequentially, so that a health request adds little load to an overloaded node.
                 lines = lines.thenCompose(so -> check.getValue().get().thenApply(problem -> {
                     so.add(line(check.getKey(), problem));
                     return so;

@@ -46,7 +46,7 @@ import java.util.List;
  * Requests that the store's types cannot represent are rejected with etcd's status. Thread-safe.
  */
 final class ProtoMapper {
-    /** The field of a WatchResponse that holds its events. */
+    /** The protobuf field number of {@code events} in etcd's WatchResponse. */
     static final int EVENTS_FIELD = 11;
 
     private static final Bytes SMALLEST_KEY = Bytes.wrap(new byte[] {0});
@@ -57,7 +57,8 @@ final class ProtoMapper {
     /**
      * Creates the mapper.
      *
-     * @param answers the memory limiter that range responses are charged to
+     * @param answers limits the memory of responses that clients have not read yet; encoded range responses count
+     *     against it
      */
     ProtoMapper(NodeIdentity identity, ResponseMemoryLimiter answers) {
         this.identity = identity;
@@ -67,8 +68,8 @@ final class ProtoMapper {
     // requests
 
     /**
-     * Returns the field's bytes: its backing array if the field owns the whole array, otherwise a copy. The array must
-     * not be modified.
+     * Returns the content of a protobuf bytes field: its backing array if the field owns the whole array, otherwise a
+     * copy. The array must not be modified.
      */
     static Bytes bytes(ByteString source) {
         return FieldArray.of(source);
@@ -119,8 +120,9 @@ final class ProtoMapper {
         List<Op> success = ops(request.getSuccessList());
         List<Op> failure = ops(request.getFailureList());
         if (compares.isEmpty() && failure.isEmpty() && success.size() == 1 && success.get(0) instanceof Op.Put put) {
-            // If a put has two errors, etcd reports a different one first inside a transaction than for a standalone
-            // put. This always-true compare lets the store distinguish the two cases.
+            // If a put is invalid in two ways, the error that etcd reports depends on whether the put is inside a
+            // transaction. Without a compare, the store would treat this transaction as a standalone put, so add one
+            // that is always true.
             compares.add(Compare.number(put.key(), Compare.Target.VERSION, Compare.Relation.NOT_EQUAL, -1));
         }
         return new Txn(compares, success, failure);
@@ -131,7 +133,7 @@ final class ProtoMapper {
         return level(allSerializable(request.getSuccessList()) && allSerializable(request.getFailureList()));
     }
 
-    /** Returns whether neither branch can write. */
+    /** Returns whether an etcd transaction only reads, in both its success and its failure branch. */
     static boolean isReadOnly(TxnRequest request) {
         return allRead(request.getSuccessList()) && allRead(request.getFailureList());
     }
@@ -188,8 +190,9 @@ final class ProtoMapper {
     }
 
     /**
-     * Converts a range in a transaction. An unknown sort option becomes an invalid operation, so that errors are
-     * reported in etcd's order: by operation, and an empty key first.
+     * Converts a range request inside a transaction. An unknown sort option yields an {@code Op.Invalid} instead of an
+     * exception, so that the store reports errors in etcd's order: the first invalid operation wins, and an empty key
+     * takes precedence over an invalid sort option.
      */
     private static Op rangeOrInvalid(RangeRequest request) {
         boolean sorted = request.getSortTarget() != RangeRequest.SortTarget.UNRECOGNIZED
@@ -219,7 +222,8 @@ final class ProtoMapper {
     }
 
     private static long number(io.quorlite.etcd.proto.rpc.Compare compare, Compare.Target target) {
-        // If another oneof field is set, the getter returns 0, which is also what etcd compares with.
+        // If the request sets the oneof field of another target, the getter returns 0, which is also the value that
+        // etcd compares with.
         return switch (target) {
             case VERSION -> compare.getVersion();
             case CREATE_REVISION -> compare.getCreateRevision();

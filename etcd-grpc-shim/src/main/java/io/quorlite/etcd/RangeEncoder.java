@@ -32,7 +32,10 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     private static final int BYTES = 2;
 
     private static final int CHUNK_BYTES_MIN = 4 << 10;
-    /** The maximum size of the fields that follow the rows ({@code more} and {@code count}). */
+    /**
+     * The maximum encoded size of the RangeResponse fields that follow the key-value pairs ({@code more} and
+     * {@code count}).
+     */
     private static final int TAIL_BYTES_MAX = 16;
 
     private final NodeIdentity identity;
@@ -43,10 +46,10 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
     private long filled; // bytes in the chunks before this one
 
     /**
-     * Creates the encoder.
+     * Creates an encoder for one range response.
      *
-     * @param chunkPool the pool of full-size chunks for long responses; until that size, chunks are allocated and double in
-     *     size
+     * @param chunkPool supplies the output buffers of a long response; a short response uses newly allocated buffers,
+     *     which double in size until they reach the pool's size
      */
     RangeEncoder(NodeIdentity identity, ResponseChunkPool chunkPool) {
         this.identity = identity;
@@ -90,12 +93,16 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         number(COUNT, count);
     }
 
-    /** Finishes the response, with {@code head} as the bytes that precede the rows. */
+    /**
+     * Finishes the range response and returns it.
+     *
+     * @param head the encoded bytes that precede the rows, normally the response header
+     */
     EncodedReply end(byte[] head) {
         return new EncodedReply(head, chunks, at, chunkPool);
     }
 
-    /** Returns the number of bytes encoded so far, excluding the head. */
+    /** Returns the number of bytes encoded so far, excluding the response header. */
     long sizeBytes() {
         return filled + at;
     }
@@ -161,7 +168,10 @@ final class RangeEncoder implements RangeSink<EncodedReply> {
         chunk[at++] = (byte) octet;
     }
 
-    /** Starts a new chunk. The current chunk must be full. */
+    /**
+     * Allocates the next output buffer of the response, with at least {@code bytesMin} bytes. The current buffer must
+     * be full.
+     */
     private void next(int bytesMin) {
         filled += chunk.length;
         int size = Math.max(

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * instance serves one read on one thread.
  */
 final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
-    /** The size at which a part ends. A part exceeds it by at most one row. */
+    /**
+     * The size in bytes at which one message of a RangeStream response is finished. A message exceeds this size by at
+     * most one row.
+     */
     static final int PART_BYTES = 1 << 20;
 
     private static final int RANGE_RESPONSE = 1;
@@ -27,9 +30,9 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
     private @Nullable Bytes last;
 
     /**
-     * Creates the encoder.
+     * Creates an encoder for the next message of a RangeStream response.
      *
-     * @param before the progress after the previous parts
+     * @param before the stream's progress after the messages already sent
      */
     RangePartEncoder(RangeEncoder rows, NodeIdentity identity, Progress before) {
         this.rows = rows;
@@ -38,18 +41,19 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
     }
 
     /**
-     * The progress of a streamed range.
+     * The progress of a RangeStream call, carried from one response message to the next.
      *
-     * @param revision the store's revision when the first part was read, or 0 before that
+     * @param revision the store's revision when the first message was read, or 0 before that
      * @param total the number of keys in the range, regardless of the limit
      * @param limit the number of keys that may still be sent
      */
     record Progress(long revision, long total, long limit) {}
 
     /**
-     * One encoded part.
+     * One encoded message of a RangeStream response.
      *
-     * @param last the key after which the next part starts, or null if this is the final part
+     * @param after the stream's progress including this message
+     * @param last the key after which the next message starts, or null if this is the final message
      */
     record Part(
             EncodedReply reply, Progress after, @Nullable Bytes last) {}
@@ -83,7 +87,10 @@ final class RangePartEncoder implements RangeSink<RangePartEncoder.Part> {
         rows.giveUp();
     }
 
-    /** Returns the bytes before the rows: the tag and length of the nested RangeResponse, then its header. */
+    /**
+     * Encodes the start of a RangeStreamResponse, which precedes the rows: the tag and length of the nested
+     * RangeResponse, followed by {@code header}.
+     */
     private byte[] head(byte[] header) {
         int size = Math.toIntExact(header.length + rows.sizeBytes());
         byte[] bytes = new byte

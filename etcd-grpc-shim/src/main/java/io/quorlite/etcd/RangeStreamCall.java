@@ -14,18 +14,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One RangeStream call: sends a range in parts, all read at the same revision. The next part is read only when the
- * transport is ready. The call therefore buffers one part at a time, and holds no thread or database connection while
- * it waits.
+ * One call of etcd's RangeStream RPC, which sends a key range as several messages, all read at the same revision. The
+ * next message is read from the store only when the client can accept it. The call therefore buffers one message at a
+ * time, and holds no thread or database connection while it waits.
  */
 final class RangeStreamCall {
     private final ServerCallStreamObserver<EncodedReply> client;
     private final StoreClient store;
     private final Function<Progress, RangePartEncoder> encoders;
-    /** Whether the next read is waiting for the transport to become ready. */
+    /** Whether the read of the next part of the range is waiting for the gRPC stream to accept another message. */
     private final AtomicBoolean waiting = new AtomicBoolean();
 
-    // State carried from one part to the next.
+    // State carried from one response message to the next.
     private Op.Range next;
     private ReadLevel level;
     private Progress progress;

@@ -7,8 +7,9 @@ import io.quorlite.watch.WatchStream;
 import java.util.function.LongSupplier;
 
 /**
- * The watch stream of a client whose token is unknown or expired. As in etcd, each watch is rejected individually,
- * which makes the client fetch a new token and watch again. The client would give up if the whole stream were rejected.
+ * The watch stream for a client whose auth token is unknown or expired. As in etcd, each watch is rejected
+ * individually, which makes etcd's client fetch a new token and watch again. If the whole gRPC stream were rejected,
+ * the client would stop retrying.
  *
  * @param revision supplies the store's revision for response headers
  */

@@ -15,7 +15,10 @@ record RequestLimits(int requestBytesMax) {
      */
     static final int OVERHEAD_BYTES = 512 * 1024;
 
-    /** The size of etcd's log entry wrapper around a request, which counts towards the limit. */
+    /**
+     * The bytes that etcd adds when it wraps a request in a Raft log entry. As in etcd, they count towards the request
+     * size limit.
+     */
     private static final int ENTRY_BYTES = 20;
 
     /** Returns the size limit of an inbound gRPC message, in bytes. */

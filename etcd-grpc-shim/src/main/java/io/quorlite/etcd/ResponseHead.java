@@ -4,13 +4,16 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Encodes the header that every response starts with: field 1 {1 cluster_id, 2 member_id, 3 revision, 4 raft_term}. */
+/**
+ * Encodes the ResponseHeader that every etcd response starts with, as protobuf field 1 {1 cluster_id, 2 member_id, 3
+ * revision, 4 raft_term}.
+ */
 final class ResponseHead {
     private static final int HEADER = 1;
 
     private ResponseHead() {}
 
-    /** Returns the header in protobuf wire format, including its tag and length. */
+    /** Returns etcd's response header in protobuf wire format, including its tag and length. */
     static byte[] of(NodeIdentity identity, long revision) {
         long term = identity.term();
         int size = unsignedSize(1, identity.clusterId())

@@ -16,7 +16,8 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Maps exceptions to etcd's gRPC codes and messages. Clients match on the messages, so they must be exactly etcd's. A
- * write with an unknown outcome maps to etcd's timeout, which also leaves the outcome open.
+ * write with an unknown outcome maps to "request timed out", which in etcd also means that the write may or may not
+ * have been applied.
  */
 final class StatusMapper {
     private static final Map<DatastoreException.Kind, Status> TABLE = table();
@@ -24,14 +25,14 @@ final class StatusMapper {
     static final Status STOPPED = of(DatastoreException.Kind.STOPPED);
     static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
 
-    // etcd sends these with the code UNKNOWN.
+    // etcd sends the next two errors with the gRPC code UNKNOWN.
     static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
     static final Status PASSWORD_TOO_LONG = Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
 
     /**
-     * The error for a full password queue. etcd clients retry on UNAVAILABLE, whereas "too many requests" would end
-     * their watches.
+     * The error for a login while the queue of bcrypt password checks is full. It uses UNAVAILABLE because etcd clients
+     * retry on that code, whereas etcd's "too many requests" error would make them abandon their watches.
      */
     static final Status TOO_MANY_LOGINS = Status.UNAVAILABLE.withDescription(
             "too many logins are waiting for password verification; try again later");
@@ -55,18 +56,21 @@ final class StatusMapper {
     }
 
     /**
-     * Maps an error kind of another layer by name. A test checks that the names match those of
-     * {@code DatastoreException.Kind}.
+     * Returns the gRPC status for an error kind of another exception class, such as {@code MvccException}, by finding
+     * the {@code DatastoreException.Kind} with the same name. A test checks that each name exists there.
      */
     private static Status byName(Enum<?> kind) {
         return of(DatastoreException.Kind.valueOf(kind.name()));
     }
 
-    /** Returns the status for any failure. As in etcd, an unrecognized exception maps to UNKNOWN with its message. */
+    /**
+     * Returns the gRPC status for any exception. As in etcd, an unrecognized exception maps to UNKNOWN with its
+     * message.
+     */
     static Status of(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof DatastoreException large && large.isResultTooLarge()) {
-            // etcd has no such error. Its clients retry neither of these codes automatically.
+            // etcd has no "result too large" error. Use codes that etcd clients do not retry automatically.
             return (large.kind().isOutcomeUnknown() ? Status.UNKNOWN : Status.RESOURCE_EXHAUSTED)
                     .withDescription(large.getMessage());
         }
@@ -93,8 +97,9 @@ final class StatusMapper {
     }
 
     /**
-     * Maps an error that affects only this member. Avoids etcd's messages, which clients treat as cluster-wide failures
-     * that are not worth retrying on another member.
+     * Returns UNAVAILABLE for an error that affects only this member, so that the client retries on another member.
+     * Keeps Quorlite's own message, because clients treat etcd's messages as cluster-wide failures and would not try
+     * another member.
      */
     private static Status servedElsewhere(DatastoreException refused) {
         return Status.UNAVAILABLE.withDescription(refused.getMessage());
@@ -132,7 +137,10 @@ final class StatusMapper {
         };
     }
 
-    /** Formats a status as grpc-go does. Some etcd responses contain this text. */
+    /**
+     * Formats a gRPC status as grpc-go does ({@code rpc error: code = ... desc = ...}). Some etcd responses, such as a
+     * watch's cancel reason, contain this text.
+     */
     static String goText(Status status) {
         StringBuilder code = new StringBuilder();
         for (String word : status.getCode().name().split("_")) {

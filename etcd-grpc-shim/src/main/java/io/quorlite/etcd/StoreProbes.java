@@ -9,7 +9,10 @@ import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A {@link ProbeSource} backed by the store. Thread-safe. */
+/**
+ * Supplies the HTTP health checks ({@code /health}, {@code /livez}, {@code /readyz}) with the state of a
+ * {@link Datastore}. Thread-safe.
+ */
 record StoreProbes(Datastore store) implements ProbeSource {
     private static final Op.Range ANY_READ = Op.Range.of(KeyRange.single(Bytes.utf8("health")), 0, 1);
 

@@ -16,37 +16,47 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the lock and election calls, which may wait indefinitely. A call is ended when its client cancels it or the
- * server stops. Thread-safe.
+ * Tracks the open calls of etcd's Lock and Election services, which may wait indefinitely. A call is aborted when its
+ * client cancels it or the server stops. Thread-safe.
  */
 final class WaitingCalls {
     private final AuthInterceptor gate;
     private final String keyLostMessage;
     private final UnaryReplies replies = new UnaryReplies(this::status);
-    /** The actions that end the open calls. */
+    /** One action for each open lock or election call, which aborts that call when the server stops. */
     private final Set<Runnable> cancellers = ConcurrentHashMap.newKeySet();
 
     /**
-     * Creates the tracker.
+     * Creates the tracker for one service, Lock or Election.
      *
-     * @param keyLostMessage the error message for a client whose key in the queue no longer exists
+     * @param keyLostMessage the error message for a client whose key in the lock's or election's wait queue no longer
+     *     exists
      */
     WaitingCalls(AuthInterceptor gate, String keyLostMessage) {
         this.gate = gate;
         this.keyLostMessage = keyLostMessage;
     }
 
-    /** Returns the wait queue for a name, accessed with the permissions of the current caller. */
+    /**
+     * Returns the wait queue of the lock or election with this name, accessed with the permissions of the current gRPC
+     * call's user.
+     */
     WaitQueue queue(Bytes name) {
         return new WaitQueue(gate.store(), name);
     }
 
-    /** Returns the responder for calls that do not wait. It uses the same error mapping as waiting calls. */
+    /**
+     * Returns the sender of responses for lock and election calls that do not wait, such as Unlock and Resign. It maps
+     * errors in the same way as for the waiting calls.
+     */
     UnaryReplies replies() {
         return replies;
     }
 
-    /** Responds to {@code client} once it is first in the queue; see {@link Waiter#await}. */
+    /**
+     * Adds the client to the wait queue of a lock or election, and responds once the client is first in the queue, that
+     * is, holds the lock or has won the election. See {@link Waiter#await}.
+     */
     <R> void awaitTurn(
             StreamObserver<R> client,
             WaitQueue line,
@@ -71,7 +81,10 @@ final class WaitingCalls {
                 });
     }
 
-    /** Streams each new holder of the queue to {@code client}, with flow control, until the client cancels. */
+    /**
+     * Streams each new leader of an election (the first entry of its wait queue) to {@code client}, with flow control,
+     * until the client cancels.
+     */
     <R> void streamHolders(StreamObserver<R> client, WaitQueue line, Function<HolderObserver.Holder, R> reply) {
         Executor loop = UnaryReplies.loop();
         new HolderStream<>(
@@ -79,14 +92,15 @@ final class WaitingCalls {
                 .begin();
     }
 
-    /** Ends all open calls because the server is stopping. */
+    /** Aborts all open lock and election calls because the server is stopping. */
     void stop() {
         cancellers.forEach(Runnable::run);
     }
 
     /**
-     * Maps a failure as etcd's lock and election services do. They are clients of the store, so errors get the code
-     * UNKNOWN, and clients match on the message. Only UNAVAILABLE is preserved, so that clients retry.
+     * Maps a failure to the gRPC status that etcd's Lock and Election services would return. Those services report
+     * errors with the code UNKNOWN, and clients match on the message. Only UNAVAILABLE is preserved, so that clients
+     * retry.
      */
     private Status status(Throwable failure) {
         if (StatusMapper.unwrap(failure) instanceof DatastoreException refused
@@ -99,7 +113,10 @@ final class WaitingCalls {
                 : Status.UNKNOWN.withDescription(status.getDescription());
     }
 
-    /** One stream of holder changes. Confined to one event loop. */
+    /**
+     * One call of the election Observe RPC, which streams the election's leader changes to a client. Confined to one
+     * event loop.
+     */
     private final class HolderStream<R> {
         private final ServerCallStreamObserver<R> client;
         private final HolderObserver holders;

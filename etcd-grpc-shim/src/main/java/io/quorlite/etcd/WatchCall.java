@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's watch stream. Requests are passed to the store's {@link WatchStream}, and its messages return through a
- * bounded queue. The listener methods run on the connection's event loop, and the sink methods on the watch hub's
- * threads. No requests are read while the queue is full.
+ * One client's gRPC watch stream. Client requests are passed to the store's {@link WatchStream}, and the store's
+ * messages are sent to the client through a bounded queue. The gRPC listener methods run on the connection's event
+ * loop, and the {@link WatchSink} methods on the store's threads. No requests are read while the queue is full.
  */
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink {
     private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
@@ -41,12 +41,18 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final Consumer<WatchCall> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean requestDue;
-    /** Set by {@link #start} before the first request. Still null if the store fails the sink earlier. */
+    /**
+     * The store's side of this watch stream, set by {@link #start} before the first request is read. Null until then,
+     * even if the store calls {@link #fail} while it opens the stream.
+     */
     private volatile @Nullable WatchStream watches;
 
-    /** The IDs of the watches that requested fragmentation. Its monitor guards this set and {@link #pendingCreates}. */
+    /**
+     * The IDs of the watches that were created with etcd's {@code fragment} option, which allows a large response to be
+     * split. This set's monitor guards the set and {@link #pendingCreates}.
+     */
     private final Set<Long> fragmented = new HashSet<>();
-    /** The fragment flag of each create request that has no response yet, in request order. */
+    /** The {@code fragment} option of each watch create request that has no response yet, in request order. */
     private final Queue<Boolean> pendingCreates = new ArrayDeque<>();
 
     WatchCall(
@@ -66,7 +72,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.store = store;
     }
 
-    /** Opens the store's stream and requests the first message. Must be called once, on the event loop. */
+    /**
+     * Opens the store's watch stream, and asks gRPC for the client's first request. Must be called once, on the
+     * connection's event loop.
+     */
     void start() {
         call.sendHeaders(new Metadata());
         WatchStream opened = store.apply(this);
@@ -78,14 +87,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
     }
 
-    /** Closes the stream from the server's side. */
+    /** Closes the client's watch stream with the given gRPC status. */
     void close(Status status) {
         if (end()) {
             loop.execute(() -> call.close(status, new Metadata()));
         }
     }
 
-    /** Resumes sending after the shared watch memory may have become available. */
+    /** Resumes sending watch events. Called when the memory budget that all watch queues share has capacity again. */
     void resume() {
         queue.resume();
     }
@@ -147,8 +156,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     }
 
     /**
-     * Releases the stream's resources, and returns true on the first call only. Not called on half-close, because a
-     * half-closed client still receives events.
+     * Releases the watch stream's resources. Returns false if they were already released. Not called when the client
+     * half-closes the stream, because such a client still receives events.
      */
     private boolean end() {
         if (!ended.compareAndSet(false, true)) {
@@ -201,14 +210,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 status.getCode() == Status.Code.UNKNOWN
                         ? StatusMapper.STOPPED
                         : cause instanceof AuthException
-                                // the client reauthenticates on resuming
+                                // the client reauthenticates when it resumes the watch
                                 ? Status.UNAVAILABLE.withDescription(status.getDescription())
                                 : status);
     }
 
     /**
-     * Updates the set of watches that requested fragmentation, and returns whether {@code message} may be fragmented.
-     * Relies on create requests being answered in order.
+     * Updates the set of watches that were created with etcd's {@code fragment} option, and returns whether
+     * {@code message} may be split into fragments. Relies on the store responding to create requests in request order.
      */
     private boolean track(WatchMessage message) {
         synchronized (fragmented) {

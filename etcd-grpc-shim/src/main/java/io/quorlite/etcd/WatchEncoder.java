@@ -29,7 +29,10 @@ final class WatchEncoder {
     private static final int CANCEL_REASON = 6;
     private static final int FRAGMENT = 7;
 
-    /** The size at which events of several revisions are split into several responses. */
+    /**
+     * The size in bytes at which a batch of watch events is split into several WatchResponses. The split happens only
+     * between revisions.
+     */
     static final int RESPONSE_BYTES = 256 << 10;
 
     private final NodeIdentity identity;
@@ -38,7 +41,8 @@ final class WatchEncoder {
     /**
      * Creates the encoder.
      *
-     * @param fragmentBytesMax the size at which a response is fragmented, if the watch requested fragmentation
+     * @param fragmentBytesMax the size at which a response is split into fragments, for watches that set etcd's
+     *     {@code fragment} option
      */
     WatchEncoder(NodeIdentity identity, int fragmentBytesMax) {
         this.identity = identity;
@@ -46,8 +50,8 @@ final class WatchEncoder {
     }
 
     /**
-     * Encodes {@code message} as one or more responses. Large event batches are split between revisions, and within a
-     * revision only if {@code fragmented} is set.
+     * Encodes {@code message} as one or more WatchResponses. A large batch of events is split between revisions, and
+     * also within a revision if {@code fragmented} (etcd's {@code fragment} option) is set.
      */
     List<EncodedReply> encode(WatchMessage message, boolean fragmented) {
         if (message instanceof WatchMessage.Events events) {
@@ -106,8 +110,8 @@ final class WatchEncoder {
     }
 
     /**
-     * Splits events at revision boundaries into responses of about {@link #RESPONSE_BYTES}, which limits what the
-     * transport buffers for a slow client.
+     * Splits a batch of watch events at revision boundaries into responses of about {@link #RESPONSE_BYTES}, so that
+     * gRPC buffers little for a slow client.
      */
     private List<EncodedReply> split(
             WatchMessage.Events message, byte[] head, List<byte[]> fields, boolean fragmented) {
@@ -137,8 +141,8 @@ final class WatchEncoder {
     }
 
     /**
-     * Splits a response into fragments up to the size limit, each with at least one event. All but the last have the
-     * fragment flag.
+     * Splits a watch response into fragments of at most {@code fragmentBytesMax} bytes, each with at least one event.
+     * All but the last have etcd's {@code fragment} flag set.
      */
     private List<EncodedReply> fragments(WatchMessage.Events message, byte[] lastHead, List<byte[]> fields) {
         byte[] head = new Head(message.revision(), message.watchId()).fragment().bytes();
@@ -171,7 +175,9 @@ final class WatchEncoder {
         return description == null ? "" : description;
     }
 
-    /** The response fields that precede the events. As in protobuf, fields with default values are omitted. */
+    /**
+     * The fields of a WatchResponse that precede the events. As in protobuf, fields with default values are omitted.
+     */
     private final class Head {
         private final long revision;
         private final long watchId;

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of the events that are queued on all watch streams. An event in several queues is shared and
- * counts once. While the limit is reached, all queues report that they are full, and watches catch up from the history
- * later. Thread-safe.
+ * Tracks the memory of the events that are queued for all watch clients, against one shared limit. An event that is in
+ * several clients' queues counts once. While the limit is reached, every queue reports that it is full; the watches
+ * then read the missed events from the key-value history later. Thread-safe.
  */
 final class WatchMemory {
     private static final int KINDS = 2; // events with and without prev_kv are encoded separately
@@ -21,13 +21,15 @@ final class WatchMemory {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean callbackDue;
 
-    // The most recent allocation of each kind, which the next message often shares. Guarded by this.
+    // The most recently counted event batch, without and with prev_kv. The next message often carries the same events
+    // for another client, and then shares the allocation. Guarded by this.
     private final @Nullable WatchEvent[] lastEvent = new @Nullable WatchEvent[KINDS];
     private final @Nullable Allocation[] lastAllocation = new @Nullable Allocation[KINDS];
 
     /**
-     * Creates the account.
+     * Creates the tracker of queued watch events.
      *
+     * @param bytesMax the limit for all watch clients together
      * @param onAvailable called when memory is available again after {@link #isFull} returned true
      */
     WatchMemory(long bytesMax, Runnable onAvailable) {
@@ -35,7 +37,10 @@ final class WatchMemory {
         this.onAvailable = onAvailable;
     }
 
-    /** The reference-counted size of a message's events. It counts while at least one queue holds them. */
+    /**
+     * The size of one batch of encoded watch events, with a count of the client queues that hold the batch. The size
+     * counts against the memory limit while at least one queue holds the batch.
+     */
     private final class Allocation implements EncodedReply.Lender {
         private final long size;
         private final AtomicInteger queues = new AtomicInteger();
@@ -62,7 +67,11 @@ final class WatchMemory {
         }
     }
 
-    /** Counts {@code frames}, the encoding of {@code message}, until the last frame has been written. */
+    /**
+     * Counts a batch of watch events against the memory limit until its last response has been written to the client.
+     *
+     * @param frames the responses that encode {@code message}
+     */
     synchronized void hold(WatchMessage.Events message, List<EncodedReply> frames) {
         long size = 0;
         for (EncodedReply frame : frames) {
@@ -86,12 +95,13 @@ final class WatchMemory {
             return false;
         }
         callbackDue = true;
-        return bytes.get() >= bytesMax; // recheck: an earlier release did not see the flag
+        // check again: a release just before callbackDue was set would not run the callback
+        return bytes.get() >= bytesMax;
     }
 
     /**
-     * Returns whether more than three quarters of the limit is in use, so that stalled clients should release their
-     * share.
+     * Returns whether queued watch events use more than three quarters of the memory limit. The streams of clients that
+     * have stopped reading are then closed.
      */
     boolean isLow() {
         return bytes.get() > bytesMax / 4 * 3;

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The FIFO queue between the watch hub and a client's stream, with flow control. It is drained only on the connection's
- * event loop, by one drain at a time.
+ * The FIFO queue of encoded responses (frames) between the store and one client's gRPC watch stream, with flow control.
+ * Responses are sent only on the connection's event loop, by one drain task at a time.
  *
- * <p>Thread-safe. The monitor guards the fields and is never held while a frame is sent or released, because that may
- * wake other queues.
+ * <p>Thread-safe. The monitor guards the fields. It is never held while a response is sent or its memory is released,
+ * because releasing memory may call into other clients' queues.
  */
 final class WatchQueue {
     private final Executor loop;
@@ -25,22 +25,30 @@ final class WatchQueue {
 
     private final ArrayDeque<EncodedReply> frames = new ArrayDeque<>();
     private long bytes;
-    /** Whether a drain is scheduled or running. The thread that sets the flag schedules the drain. */
+    /**
+     * Whether the task that sends the queued responses is scheduled or running. The thread that sets the flag schedules
+     * the task.
+     */
     private boolean draining;
-    /** Whether {@link #hasCapacity} returned false, so that the {@code onRoom} callback is due. */
+    /**
+     * Whether {@link #hasCapacity} has returned false, so that the {@code onCapacity} callback must run when the queue
+     * has capacity again.
+     */
     private boolean capacityAwaited;
 
     private boolean closed;
-    /** The number of stall checks since the client last accepted a frame. */
+    /** The number of calls to {@link #checkStall}, one per second, since the client last accepted a queued response. */
     private int stalledChecks;
 
     /**
-     * Creates the queue.
+     * Creates the queue for one watch stream.
      *
-     * @param clientReady whether the transport accepts more; call {@link #resume} when it becomes ready again
+     * @param clientReady whether the gRPC stream accepts another response; call {@link #resume} when it becomes ready
+     *     again
      * @param onCapacity called on the event loop when there is capacity after {@link #hasCapacity} returned false
      * @param bytesMax the size at which this queue is full
-     * @param memory the memory shared by all queues; this queue is also full while that memory is exhausted
+     * @param memory the memory budget shared by all watch queues; this queue is also full while that budget is
+     *     exhausted
      */
     WatchQueue(
             Executor loop,
@@ -82,7 +90,10 @@ final class WatchQueue {
         return true;
     }
 
-    /** Schedules a drain if there is work and none is running. */
+    /**
+     * Schedules a task on the event loop that sends the queued responses and runs a pending {@code onCapacity}
+     * callback. Does nothing if that task is already scheduled or has nothing to do.
+     */
     void resume() {
         synchronized (this) {
             if (draining || closed || (frames.isEmpty() && !capacityAwaited)) {
@@ -105,8 +116,8 @@ final class WatchQueue {
     }
 
     /**
-     * Runs one stall check. Returns the number of consecutive checks in which frames were queued and the client
-     * accepted none.
+     * Checks whether the client has stopped reading; called once a second. Returns the number of consecutive checks in
+     * which responses were queued and the client accepted none.
      */
     synchronized int checkStall() {
         stalledChecks = frames.isEmpty() ? 0 : stalledChecks + 1;
@@ -131,7 +142,7 @@ final class WatchQueue {
                 stalledChecks = 0;
             }
             client.accept(next);
-            next.written(); // also if the call had ended and the frame was dropped
+            next.written(); // releases the response's memory, even if the call has ended and gRPC dropped the response
         }
         if (takeCapacityAwaited()) {
             onCapacity.run();
@@ -139,8 +150,8 @@ final class WatchQueue {
     }
 
     /**
-     * Returns whether to call {@code onRoom} now. Waits until the queue is half empty, so that the hub is not notified
-     * for every frame.
+     * Returns whether to run the {@code onCapacity} callback now, and if so clears the request for it. Returns true
+     * only when the queue is at most half full, so that the store is not notified after every response.
      */
     private synchronized boolean takeCapacityAwaited() {
         boolean call = capacityAwaited && !closed && bytes <= bytesMax / 2 && !memory.isFull();

@@ -22,13 +22,17 @@ import java.util.function.Function;
 
 /** etcd's Watch service. Its responses are pre-encoded {@link EncodedReply} objects. Thread-safe. */
 final class WatchService implements BindableService {
-    /** The bytes that may be queued for one client before its watches fall back to catching up from the history. */
+    /**
+     * The bytes that may be queued for one watch client. Above this limit, the client's watches get no live events, and
+     * later read the missed events from the key-value history.
+     */
     static final long QUEUE_BYTES_MAX = 4L << 20;
 
     static final int STALLED_CHECKS = 2;
 
     /**
-     * The error for a stalled client. Clients resume their watches after UNAVAILABLE; any other code would end them.
+     * The status that closes the watch stream of a client that has stopped reading. Clients resume their watches after
+     * UNAVAILABLE; any other code would end the watches permanently.
      */
     private static final Status UNREAD = Status.UNAVAILABLE.withDescription(
             "etcdserver: the watch stream was closed because the client is not reading its events and"
@@ -41,10 +45,10 @@ final class WatchService implements BindableService {
     private final WatchMemory memory;
 
     /**
-     * Creates the service.
+     * Creates etcd's Watch service.
      *
-     * @param queueBytesMax the bytes that may be queued for one client before its watches fall back to catching up from
-     *     the history
+     * @param queueBytesMax the bytes that may be queued for one client; above this limit, its watches read the missed
+     *     events from the key-value history later
      * @param queuesBytesMax the bytes that may be queued for all clients together
      */
     WatchService(
@@ -73,9 +77,9 @@ final class WatchService implements BindableService {
     }
 
     /**
-     * Checks for stalled clients; must be called once a second. While watch memory is low, closes the streams whose
-     * clients have read nothing for {@link #STALLED_CHECKS} checks, largest queue first. Those clients resume after the
-     * last event they read.
+     * Frees memory held for watch clients that have stopped reading; must be called once a second. While the shared
+     * memory for queued events is low, closes the streams whose clients have read nothing for {@link #STALLED_CHECKS}
+     * calls, largest queue first. Those clients resume after the last event they read.
      */
     void closeStalledStreams() {
         List<Stalled> stalled = open.stream()
@@ -92,9 +96,9 @@ final class WatchService implements BindableService {
     }
 
     /**
-     * A stalled stream.
+     * A watch stream whose client has stopped reading.
      *
-     * @param bytes the size of its queue at the time of the check
+     * @param bytes the size of the stream's queued responses when the stall was detected
      */
     private record Stalled(WatchCall watch, long bytes) {}
 
@@ -102,7 +106,10 @@ final class WatchService implements BindableService {
         return memory.bytes();
     }
 
-    /** Closes all streams with the "server stopped" status. Watch streams never end otherwise. */
+    /**
+     * Closes all watch streams with the "server stopped" status. A watch stream never completes by itself, so it would
+     * otherwise delay the server's shutdown.
+     */
     void stop() {
         for (WatchCall watch : open) {
             watch.close(StatusMapper.STOPPED);

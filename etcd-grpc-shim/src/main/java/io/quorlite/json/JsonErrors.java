@@ -14,9 +14,10 @@ final class JsonErrors {
     private JsonErrors() {}
 
     /**
-     * Returns the HTTP response for an error.
+     * Returns the HTTP response with the JSON body for a gRPC error.
      *
-     * @param inStream whether the method streams its responses, so that the error is one more line of the stream
+     * @param inStream whether the gRPC method streams its responses; the error is then formatted as a line of the
+     *     newline-delimited JSON stream
      */
     static HttpReply of(Status status, boolean inStream) {
         int code = status.getCode().value();

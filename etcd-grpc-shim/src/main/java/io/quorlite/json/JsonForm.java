@@ -38,9 +38,9 @@ public final class JsonForm implements HttpEncoding {
     private final ProtoMethodDescriptorSupplier schema;
 
     /**
-     * Creates the encoding for a method.
+     * Creates the JSON encoding for a gRPC method.
      *
-     * @param method a method that was generated from a proto file
+     * @param method a method that was generated from a proto file, and so has a protobuf schema
      */
     public JsonForm(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier known)) {
@@ -51,15 +51,16 @@ public final class JsonForm implements HttpEncoding {
     }
 
     /**
-     * Returns the method's descriptor. It is resolved lazily, because loading the schemas would add 100 ms to startup.
+     * Returns the gRPC method's protobuf descriptor. It is resolved lazily, because loading the descriptors of all
+     * services would add 100 ms to startup.
      */
     private Descriptors.MethodDescriptor schema() {
         return schema.getMethodDescriptor();
     }
 
     /**
-     * Parses the body into encoded requests: one for a unary request, or all consecutive JSON values for a client
-     * stream. A blank body yields one empty message.
+     * Converts a JSON request body to protobuf-encoded messages: one for a unary method, or one for each consecutive
+     * JSON value for a client-streaming method. A blank body yields one empty message.
      */
     @Override
     public List<byte[]> parseRequests(InputStream body, LongConsumer memory) {
@@ -103,12 +104,12 @@ public final class JsonForm implements HttpEncoding {
     }
 
     /**
-     * Estimates the heap needed to parse the body by counting its JSON values. Many small values can take a hundred
-     * times the size of the text.
+     * Estimates the heap needed to parse a JSON request body, by counting its values. A body of many small values can
+     * need a hundred times its own size.
      */
     private static long bytesToRead(Reader text, boolean many) throws IOException {
         JsonReader json = new JsonReader(text);
-        json.setStrictness(Strictness.LENIENT); // like the parser of the messages
+        json.setStrictness(Strictness.LENIENT); // as lenient as protobuf's JSON parser, which reads the body next
         long values = 0;
         int depth = 0;
         do {

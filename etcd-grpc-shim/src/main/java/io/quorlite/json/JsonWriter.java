@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts one encoded protobuf message to JSON in a single streaming pass. Fields have their proto names, default
- * values are omitted, and 64-bit integers and bytes are strings. protobuf's own printer builds message objects and then
- * one long string, which for a 10 MB range takes 250 ms and several times that memory.
+ * values are omitted, and 64-bit integers and bytes are strings. protobuf's own JSON printer is not used because it
+ * builds message objects and then one long string: a 10 MB range response would take 250 ms and several times its size
+ * in memory.
  *
- * <p>The elements of a repeated field must be contiguous, as encoders write them.
+ * <p>The elements of a repeated field must be contiguous in the input, as encoders write them.
  */
 final class JsonWriter {
     private static final int BUFFER_BYTES = 8 << 10;

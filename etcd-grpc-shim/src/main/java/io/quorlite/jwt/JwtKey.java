@@ -30,10 +30,11 @@ public final class JwtKey {
     }
 
     /**
-     * Creates a key.
+     * Creates a JWT key.
      *
      * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512
-     * @param own the signing key: a PEM private key, or any secret bytes for HS; null to verify only
+     * @param own the signing key: a PEM private key, or any secret bytes for HS; null for a key that only verifies
+     *     tokens
      * @param open the PEM public key or certificate; null to derive it from the private key
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */

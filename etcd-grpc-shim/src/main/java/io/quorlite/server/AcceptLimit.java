@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the number of open connections. At the limit it stops accepting, so new connections wait in the kernel's
- * backlog until others close. It must be first in the pipelines of the listening channels, which share one instance.
- * Thread-safe.
+ * A Netty handler that limits the number of open connections. At the limit the server stops accepting, so new
+ * connections wait in the kernel's backlog until others close. One instance is shared by the listening channels that it
+ * limits, and must be first in their pipelines. Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class AcceptLimit extends ChannelInboundHandlerAdapter {
@@ -27,9 +27,9 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private final Set<Channel> paused = ConcurrentHashMap.newKeySet();
 
     /**
-     * Creates the limit.
+     * Creates a limit of {@code max} open connections.
      *
-     * @param clients a description of the clients, for the log
+     * @param clients names the kind of client in the warning that is logged at the limit, such as "local clients"
      */
     public AcceptLimit(String clients, int max) {
         this.clients = clients;
@@ -56,7 +56,7 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
         listening.config().setAutoRead(false);
         paused.add(listening);
         if (open.get() < max) {
-            resume(); // a connection closed before it could see the pause
+            resume(); // a connection closed just before the pause was recorded, and so did not resume accepting
         }
     }
 

@@ -47,7 +47,7 @@ final class BodyBuffers extends OutputStream {
         return bytes;
     }
 
-    /** Returns the buffers, whose ownership passes to the caller. */
+    /** Returns the buffers that hold the written data. The caller becomes responsible for releasing them. */
     List<ByteBuf> parts() {
         return parts;
     }

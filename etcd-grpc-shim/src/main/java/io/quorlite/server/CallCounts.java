@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Per-method call metrics and message byte counts. They are collected in a gRPC stream tracer, so rejected and
- * malformed calls are included. Calls to unknown methods are not counted, because clients can invent any number of
- * names. Thread-safe.
+ * Per-method gRPC call metrics and message byte counts. They are collected in a gRPC stream tracer, so rejected and
+ * malformed calls are included. Calls to unknown methods are not counted, because clients could otherwise create an
+ * unlimited number of metrics. Thread-safe.
  */
 public final class CallCounts extends ServerStreamTracer.Factory {
     /** The latency buckets: the defaults of the Prometheus client libraries. */
@@ -36,7 +36,10 @@ public final class CallCounts extends ServerStreamTracer.Factory {
     private final LongAdder sentBytes = new LongAdder();
     private volatile @Nullable CallListener listener;
 
-    /** Sets the listener that is notified of calls that start from now on; null removes it. */
+    /**
+     * Sets the listener that is notified when a gRPC call completes, or removes the listener if null. Affects only
+     * calls that start afterwards.
+     */
     public void listener(@Nullable CallListener listener) {
         this.listener = listener;
     }

@@ -10,15 +10,15 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection-level identity of a call.
+ * The identity of a gRPC caller, as established by its connection.
  *
- * @param certificate the client's certificate, or null without TLS
+ * @param certificate the client's TLS certificate, or null without TLS
  * @param local whether the call came over a Unix socket, to which file permissions control access
  */
 public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
     /**
-     * The call attribute that holds the origin. Code that serves calls without one of this server's connections must
-     * set it itself.
+     * The key of the gRPC call attribute that holds a call's {@link CallOrigin}. The server sets the attribute for its
+     * own connections; code that dispatches calls from elsewhere must set it explicitly.
      */
     public static final Attributes.Key<CallOrigin> KEY = Attributes.Key.create("call-origin");
 

@@ -15,21 +15,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client connection and the accounting of its unread responses. Thread-safe. */
+/**
+ * A client connection, with a count of the response bytes that were sent on it but that the client has not read yet.
+ * Used to detect and disconnect clients that have stopped reading. Thread-safe.
+ */
 public final class ClientConnection {
     static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("client-connection");
 
-    /** The number of consecutive checks without progress after which a client counts as stalled. */
+    /**
+     * The number of consecutive once-a-second checks in which a client has read none of its pending responses, after
+     * which the client counts as stalled.
+     */
     static final int STALLED_CHECKS = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** The stream ID used for every call on an HTTP/1.1 connection, which serves one call at a time. */
+    /**
+     * The placeholder for the HTTP/2 stream ID on an HTTP/1.1 connection, which has no streams and serves one call at a
+     * time.
+     */
     static final int ONLY_STREAM = 0;
 
     /**
-     * The size from which a response is checked for stalls individually, because a client may keep reading other
-     * streams but never this one.
+     * The response size from which the server checks that the client is reading that particular response. Checking only
+     * the connection is not enough, because a client may keep reading other streams and leave one large response
+     * unread.
      */
     private static final int LARGE_BYTES = 64 << 10;
 
@@ -38,13 +48,13 @@ public final class ClientConnection {
     private final ResponseMemoryLimiter all;
     private final AtomicLong unread = new AtomicLong();
     /**
-     * The calls with a large response that was sent since the last check or was still unread at that check, by stream
-     * ID.
+     * The calls whose large response may still be unread, by HTTP/2 stream ID. {@link #isStalled} checks each of them
+     * and removes those that the client has read.
      */
     private final Map<Integer, Unread> large = new ConcurrentHashMap<>(1);
 
     private volatile boolean taken;
-    private int stalledChecks; // checks without progress; used only by the checking thread
+    private int stalledChecks; // consecutive checks in which the client read nothing; used only by the checking thread
 
     private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
         this.channel = channel;
@@ -53,9 +63,10 @@ public final class ClientConnection {
     }
 
     /**
-     * Creates a connection and registers it with {@code all} until its channel closes.
+     * Creates the state of a client connection, and registers it with the response memory limiter {@code all} until the
+     * channel closes.
      *
-     * @param http2 null for an HTTP/1.1 connection
+     * @param http2 the connection's HTTP/2 handler; null for an HTTP/1.1 connection
      */
     static ClientConnection open(
             Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
@@ -72,8 +83,8 @@ public final class ClientConnection {
     }
 
     /**
-     * Starts the accounting for a new call. Must be called on the event loop when the call starts, because it takes the
-     * client's newest stream as the call's stream.
+     * Returns a counter of unread response bytes for a new call. Must be called on the event loop when the call starts,
+     * because the call is assumed to belong to the client's most recently created HTTP/2 stream.
      */
     Unread begin() {
         return new Unread(
@@ -109,7 +120,10 @@ public final class ClientConnection {
             }
         }
 
-        /** Records that the client has read everything sent so far. */
+        /**
+         * Records that the client has read all of this call's responses so far, and releases their bytes from the
+         * memory limit.
+         */
         void markRead() {
             long now = bytes.get();
             if (now > 0 && bytes.compareAndSet(now, 0)) {
@@ -117,7 +131,7 @@ public final class ClientConnection {
             }
         }
 
-        /** Releases the call's bytes because the call has ended. */
+        /** Releases the call's unread response bytes from the memory limit, because the call has ended. */
         void end() {
             long now = bytes.getAndSet(ENDED);
             if (now > 0) {
@@ -129,7 +143,10 @@ public final class ClientConnection {
             return bytes.get() >= LARGE_BYTES;
         }
 
-        /** Runs one stall check, and returns the number of checks since the client last read part of this response. */
+        /**
+         * Checks whether the client has stopped reading this call's response; called once a second. Returns the number
+         * of checks since the client last read part of the response.
+         */
         private int checkStall() {
             stalledChecks = progressed ? 0 : stalledChecks + 1;
             progressed = false;
@@ -138,8 +155,8 @@ public final class ClientConnection {
     }
 
     /**
-     * Records progress: part of the response on {@code stream} is being written, so the client has read the previous
-     * part.
+     * Records that the client is still reading the response on an HTTP/2 stream. Called when another part of the
+     * response is written, which flow control allows only after the client has read earlier data.
      */
     void recordProgress(int stream) {
         if (!taken) {
@@ -169,8 +186,8 @@ public final class ClientConnection {
     }
 
     /**
-     * Runs one stall check. Returns whether the client has read nothing at all, or nothing of some large response, for
-     * {@link #STALLED_CHECKS} checks.
+     * Checks whether the client has stopped reading; called once a second. Returns true if, for {@link #STALLED_CHECKS}
+     * consecutive checks, the client has read none of its pending responses, or nothing of one large response.
      */
     boolean isStalled() {
         stalledChecks = taken || unread.get() <= 0 ? 0 : stalledChecks + 1;
@@ -183,7 +200,11 @@ public final class ClientConnection {
         return stalled;
     }
 
-    /** Closes the connection to reclaim the memory of its unread responses. */
+    /**
+     * Closes the connection to reclaim the memory of the responses that the client has not read.
+     *
+     * @param why the explanation sent to the client in the HTTP/2 GOAWAY frame
+     */
     void evict(String why) {
         close("the client left " + (unreadBytes() >> 10) + " KiB of responses unread", why);
     }
@@ -191,8 +212,8 @@ public final class ClientConnection {
     /**
      * Closes the connection without waiting for calls in flight.
      *
-     * @param reason the text for the log
-     * @param why the text for the client
+     * @param reason the explanation for the server's log
+     * @param why the explanation sent to the client in the HTTP/2 GOAWAY frame
      */
     void close(String reason, String why) {
         LOG.warn("closing the connection from {} because {}", channel.remoteAddress(), reason);
@@ -205,7 +226,8 @@ public final class ClientConnection {
                 var unused = first == null ? channel.close() : first.close();
                 return;
             }
-            // Send NO_ERROR: clients treat an HTTP/2 error as a rejection, but a write in flight may have been applied.
+            // Send GOAWAY with NO_ERROR. With an HTTP/2 error code, clients would conclude that their calls were
+            // rejected, although a write in flight may have been applied.
             var unusedWord = http2.goAway(
                     context,
                     http2.connection().remote().lastStreamCreated(),

@@ -4,22 +4,23 @@ import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.quorlite.datastore.HeapLimits;
 
 /**
- * The resource limits that all clients of a {@link GrpcServer} share, so that they cannot starve the store. The
- * defaults are derived from the process's heap, direct memory and file descriptor limit; see {@code docs/limits.md}.
- * All values must be positive.
+ * The resource limits that all clients of a {@link GrpcServer} share, so that clients cannot use up the memory and file
+ * descriptors that the store needs. The defaults are derived from the process's heap, direct memory and file descriptor
+ * limit; see {@code docs/limits.md}. All values must be positive.
  *
  * @param connectionsMax the limit of open connections, split equally if the server has both TCP and Unix sockets;
  *     further connections wait in the kernel's backlog
  * @param streamsMax the limit of open streams, such as watches and keep-alives; further streams are rejected
- * @param answerBytesMax the memory in bytes for unread responses and for range responses under construction; above it,
- *     new ranges are rejected and the slowest clients are disconnected
- * @param watchBytesMax the memory in bytes for queued watch events; when it runs low, stalled streams are closed, and
- *     their clients resume where they stopped
+ * @param answerBytesMax the memory in bytes for responses that clients have not read yet and for range responses that
+ *     are being encoded; above this limit, new range requests are rejected and clients that have stopped reading are
+ *     disconnected
+ * @param watchBytesMax the memory in bytes for queued watch events; when it runs low, the streams of clients that have
+ *     stopped reading are closed, and those clients resume where they stopped
  */
 public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesMax, long watchBytesMax) {
     /**
-     * The file descriptors reserved for the store's later files, peer connections and the admin port. etcd also
-     * reserves 150.
+     * The file descriptors that client connections may not use. They are reserved for files that the store opens later,
+     * peer connections and the admin port. etcd also reserves 150.
      */
     static final int STORE_DESCRIPTORS = 150;
 
@@ -55,8 +56,8 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
     }
 
     /**
-     * Computes the default limits. Connections get a quarter of the heap, and streams and watch events an eighth each.
-     * Responses get half of the usable heap or of direct memory, whichever is smaller.
+     * Computes the default client limits. Connections get a quarter of the heap, and streams and watch events an eighth
+     * each. Responses get half of {@code HeapLimits.usableBytes()} or half of direct memory, whichever is smaller.
      */
     static ClientLimits of(long heapBytes, long directBytes, Descriptors descriptors) {
         long forClients = descriptors.max() - descriptors.open() - STORE_DESCRIPTORS;

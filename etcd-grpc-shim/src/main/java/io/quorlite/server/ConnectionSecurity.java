@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS for the TCP listeners. Every client must present a certificate. It is checked after the handshake and then
- * every three seconds, to detect revocation. Thread-safe.
+ * Mutual TLS for the TCP listeners. Every client must present a certificate. The certificate is checked after the
+ * handshake and then every three seconds, to detect revocation. Thread-safe.
  */
 public final class ConnectionSecurity {
     private static final long RECHECK_SECONDS = 3;
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     /**
-     * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both wants a probe,
-     * and probes are served only over HTTP/1.1.
+     * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both, such as curl,
+     * wants an HTTP endpoint like {@code /health}, and those are served only over HTTP/1.1.
      */
     private static final String[] APPLICATION_PROTOCOLS = {"http/1.1", "h2"};
 
@@ -55,7 +55,7 @@ public final class ConnectionSecurity {
     boolean admit(ChannelHandlerContext ctx, SslHandler tls, SslHandshakeCompletionEvent handshake) {
         Channel channel = ctx.channel();
         if (!handshake.isSuccess()) {
-            // Do not log clients that just disconnect, as API servers do at startup.
+            // Do not log clients that just disconnect, as Kubernetes API servers do at startup.
             if (!(handshake.cause() instanceof ClosedChannelException)) {
                 logRejection(channel, handshake.cause().getMessage());
             }
@@ -81,7 +81,10 @@ public final class ConnectionSecurity {
         return true;
     }
 
-    /** Closes the connection below the gRPC handler, whose graceful close would wait forever for open watches. */
+    /**
+     * Closes the connection immediately, bypassing gRPC's Netty handler, whose graceful close would wait forever for
+     * open watches.
+     */
     private static void closeAbruptly(Channel channel, SslHandler tls) {
         ChannelHandlerContext below = channel.pipeline().context(tls);
         var unused = below == null ? channel.close() : below.close();

@@ -8,10 +8,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CORS policy: which origins may call methods from a browser. Any web page can make a browser send requests to a
- * store on loopback, or with the user's client certificate. Browsers identify the page's origin in headers that other
- * clients do not send, so checking these headers suffices; Host and Content-Type need no check. This port serves no
- * pages, so a request that claims to be same-origin indicates DNS rebinding and gets no exemption.
+ * The CORS policy: which origins may call the JSON API from a browser. Without it, any web page could make a browser
+ * send requests to a store on loopback, or with the user's client certificate.
+ *
+ * <p>Browsers identify such requests with the {@code Origin} and {@code Sec-Fetch-Site} headers, which other clients do
+ * not send, so only those headers are checked, not Host or Content-Type. Same-origin requests are not exempt: this port
+ * serves no web pages, so such a request indicates DNS rebinding.
  *
  * @param allowed origins such as {@code https://ui.example.org}, or {@code *} for all
  */
@@ -26,8 +28,9 @@ record CorsPolicy(Set<String> allowed) {
     }
 
     /**
-     * Returns the origin, or else the {@code Sec-Fetch-Site} value, of a browser request that is not allowed. Returns
-     * null if the request is allowed.
+     * Checks an HTTP request against the CORS policy. Returns null if the request is allowed. Otherwise returns the
+     * offending value for the error message: the {@code Origin} header, or {@code Sec-Fetch-Site} if there is no
+     * origin.
      */
     @Nullable String rejectedOrigin(HttpHeaders request) {
         String origin = request.get(HttpHeaderNames.ORIGIN);

@@ -16,8 +16,8 @@ record Descriptors(long max, long open) {
     private static final String LINE = "Max open files";
 
     /**
-     * Reads the values from Linux's {@code /proc}. Avoids the JDK's management classes, which would account for a tenth
-     * of the startup time.
+     * Reads this process's file descriptor limit and usage from Linux's {@code /proc}. Avoids the JDK's management
+     * classes, because loading them would take a tenth of the startup time.
      */
     static Descriptors ofThisProcess() {
         try (Stream<String> lines = Files.lines(LIMITS);

@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded message that consists of a head followed by parts, which other messages may share. Its arrays must not be
- * modified. A message whose parts are borrowed from a {@link Lender} can be written only once.
+ * A protobuf-encoded gRPC response, stored as a list of byte arrays: a head, followed by parts that other responses may
+ * share. The arrays must not be modified. If the parts are borrowed from a {@link Lender}, such as a buffer pool, the
+ * response can be written only once.
  */
 public final class EncodedReply {
     private final byte[] head;
@@ -15,16 +16,20 @@ public final class EncodedReply {
     private @Nullable Lender lender;
     private boolean written;
 
-    /** The owner of a message's parts. It is notified once, when the message no longer needs them. */
+    /**
+     * The owner of the byte arrays that an {@link EncodedReply} borrows, such as a buffer pool. It is notified once,
+     * when the response has been written or dropped.
+     */
     public interface Lender {
         void release(List<byte[]> parts);
     }
 
     /**
-     * Creates a message.
+     * Creates a response from encoded byte arrays.
      *
-     * @param lastLength the number of bytes of the last part that belong to the message
-     * @param lender receives the parts after the message is written; null if the message owns them
+     * @param head the first bytes of the response, which precede {@code parts}
+     * @param lastLength the number of bytes of the last array in {@code parts} that belong to the response
+     * @param lender gets {@code parts} back after the response is written; null if the response owns them
      */
     public EncodedReply(byte[] head, List<byte[]> parts, int lastLength, @Nullable Lender lender) {
         this.head = head;
@@ -43,8 +48,8 @@ public final class EncodedReply {
     }
 
     /**
-     * Sets the lender to notify after the message is written. Must be called before the message is shared with another
-     * thread.
+     * Sets the owner of this response's byte arrays, which is notified after the response is written. Must be called
+     * before the response is shared with another thread.
      */
     public void lentBy(Lender owner) {
         lender = owner;
@@ -62,8 +67,8 @@ public final class EncodedReply {
     }
 
     /**
-     * Releases the borrowed parts after the message has been written or dropped. The message must not be read
-     * afterwards.
+     * Returns the borrowed byte arrays to their {@link Lender}, after the response has been written or dropped. The
+     * response must not be read afterwards.
      */
     public void written() {
         if (lender != null && !written) {
@@ -73,8 +78,8 @@ public final class EncodedReply {
     }
 
     /**
-     * Returns the number of bytes of part {@code number} that belong to the message. Only the last part may be partly
-     * used.
+     * Returns how many bytes of the array at index {@code number} of {@code parts} belong to the response. Only the
+     * last array may be partly used.
      */
     public int length(int number) {
         return number == parts.size() - 1 ? lastLength : parts.get(number).length;
@@ -86,6 +91,7 @@ public final class EncodedReply {
      * @throws ArithmeticException if it exceeds the message limit of 2 GiB
      */
     public int sizeBytes() {
-        return Math.toIntExact(sizeBytes); // not in the constructor, where it would look like a read failure
+        // checked here: in the constructor, an overflow would be mistaken for a failed read
+        return Math.toIntExact(sizeBytes);
     }
 }

@@ -21,8 +21,9 @@ public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller
     private EncodedReplyMarshaller() {}
 
     /**
-     * Builds a service with the name and schema of {@code generated} from {@code methods}, some of which send
-     * pre-encoded responses.
+     * Builds a gRPC service definition from {@code methods}, some of which send pre-encoded responses.
+     *
+     * @param generated the protoc-generated descriptor that supplies the service's name and schema
      */
     public static ServerServiceDefinition service(
             ServiceDescriptor generated, List<ServerMethodDefinition<?, ?>> methods) {
@@ -49,8 +50,8 @@ public final class EncodedReplyMarshaller implements MethodDescriptor.Marshaller
     }
 
     /**
-     * A stream over a message's head and parts. gRPC's network transport uses {@code drainTo}; only in-process
-     * transports use {@code read}.
+     * An input stream over the bytes of an {@link EncodedReply}. gRPC's network transport uses {@code drainTo}; only
+     * in-process transports use {@code read}.
      */
     private static final class FrameStream extends InputStream implements Drainable, KnownLength {
         private final EncodedReply frame;

@@ -5,16 +5,20 @@ import io.quorlite.datastore.DatastoreException;
 import java.util.function.Function;
 
 /**
- * Creates the server's own errors in the format of one service family.
+ * Creates the gRPC statuses for errors that the server itself raises, such as overload or no leader, in the format that
+ * the clients of one {@link ServiceFamily} (a group of services, such as etcd's) expect.
  *
- * @param words the family's error mapping; see {@link ServiceFamily#status}
+ * @param words maps an exception to the status for those clients; see {@link ServiceFamily#status}
  */
 record ErrorStatuses(Function<Throwable, Status> words) {
     Status noLeader() {
         return words.apply(new DatastoreException(DatastoreException.Kind.NO_LEADER, "no leader"));
     }
 
-    /** Returns the family's overload status with {@code reason} appended, so that the client can act on it. */
+    /**
+     * Returns the gRPC status for an overloaded server (for etcd, "too many requests"), with {@code reason} appended so
+     * that the client can see which limit was reached.
+     */
     Status overloaded(String reason) {
         Status status = words.apply(new DatastoreException(DatastoreException.Kind.OVERLOADED, reason));
         return status.withDescription(status.getDescription() + ": " + reason);

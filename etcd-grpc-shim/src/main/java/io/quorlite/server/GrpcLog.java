@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 final class GrpcLog implements Filter {
     private static final String PACKAGE = "io.grpc.netty.shaded.io.grpc.netty.";
 
-    /** Strong references to the loggers. The JDK discards unreferenced loggers together with their filters. */
+    /**
+     * Strong references to the gRPC loggers that have this filter. The JDK discards unreferenced loggers together with
+     * their filters.
+     */
     private static final List<Logger> LOGGERS = Stream.of("NettyServerHandler", "NettyServerTransport.connections")
             .map(name -> Logger.getLogger(PACKAGE + name))
             .toList();
@@ -29,7 +32,7 @@ final class GrpcLog implements Filter {
         this.delegate = delegate;
     }
 
-    /** Installs the filter. Idempotent. */
+    /** Installs this log filter on gRPC's Netty server loggers. Idempotent. */
     static synchronized void install() {
         for (Logger logger : LOGGERS) {
             if (!(logger.getFilter() instanceof GrpcLog)) {

@@ -18,8 +18,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server for families of gRPC services and their HTTP probes. They share the same addresses and the same client
- * limits. Thread-safe.
+ * The server for the client port. It serves groups of gRPC services ({@link ServiceFamily}) and their HTTP endpoints,
+ * such as health checks and metrics, all on the same addresses and under the same client limits. Thread-safe.
  */
 public final class GrpcServer {
     /**
@@ -33,7 +33,7 @@ public final class GrpcServer {
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
     private static final long STOP_GRACE_SECONDS = 2;
 
-    /** The interval of the check for stalled clients. */
+    /** The interval of the check for clients that have stopped reading their responses. */
     private static final long STALL_CHECK_MILLIS = 1_000;
 
     private final PortConfig config;
@@ -78,7 +78,8 @@ public final class GrpcServer {
         int connectionsMax = Math.max(1, config.clients().connectionsMax() / kinds.size());
         this.connections = new AcceptLimit("clients", connectionsMax);
         for (List<SocketAddress> addresses : kinds) {
-            // Unix sockets get as many as TCP: a local Kubernetes API server opens one connection per resource type.
+            // Unix sockets get the same connection limit as TCP, because a local Kubernetes API server opens one
+            // connection per resource type.
             boolean tcp = isTcp(addresses);
             servers.add(server(addresses, tcp ? connections : new AcceptLimit("local clients", connectionsMax)));
         }
@@ -90,7 +91,7 @@ public final class GrpcServer {
     /**
      * Starts a server on the configured addresses. If startup fails, all resources are released.
      *
-     * @param answers the response memory limiter, shared with the service families
+     * @param answers limits the memory of unread responses; the services in {@code families} must use the same instance
      * @param calls receives the metrics of all calls
      * @throws IOException if an address cannot be bound; the message names the address
      */
@@ -135,7 +136,10 @@ public final class GrpcServer {
         return addresses;
     }
 
-    /** Runs an HTTP probe in process. {@code uri} is a path with an optional query. */
+    /**
+     * Handles a request for an HTTP health, version or metrics endpoint in process, without a network connection.
+     * {@code uri} is a path with an optional query.
+     */
     public CompletableFuture<HttpReply> probe(String method, String uri) {
         return http.probes().answer(method, uri);
     }
@@ -218,7 +222,10 @@ public final class GrpcServer {
         return builder.addServices(services).build();
     }
 
-    /** Wraps the family's services with the interceptors and metrics that apply to both gRPC and HTTP/1.1 calls. */
+    /**
+     * Registers a group of gRPC services, wrapped with the interceptors and metrics that apply to both gRPC and
+     * HTTP/1.1 calls.
+     */
     private void add(ServiceFamily family) {
         ErrorStatuses refusals = new ErrorStatuses(family::status);
         ServerInterceptor metered = meter.interceptor(refusals, family::waits);

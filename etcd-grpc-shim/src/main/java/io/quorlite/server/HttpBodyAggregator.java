@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregates HTTP request bodies. A body is charged to the response memory limit from its arrival until
- * {@link HttpHandler} has read it.
+ * Collects the chunks of an HTTP request body into one request. The body counts against the memory limit of
+ * {@link ResponseMemoryLimiter} from its arrival until {@link HttpHandler} has parsed it.
  */
 final class HttpBodyAggregator extends HttpObjectAggregator {
     /** The body size that is accepted even if memory is exhausted, so that small requests are always served. */
@@ -26,8 +26,9 @@ final class HttpBodyAggregator extends HttpObjectAggregator {
     private final ResponseMemoryLimiter memory;
     private int chargedBytes;
     private boolean begun;
-    private boolean receivedPart; // whether this read produced more than a partial header
-    private @Nullable Future<?> timeout; // the timeout of a request that arrives in several reads
+    // whether this socket read produced an HTTP message, rather than just part of the headers
+    private boolean receivedPart;
+    private @Nullable Future<?> timeout; // closes the connection if a request that spans several reads takes too long
 
     HttpBodyAggregator(ResponseMemoryLimiter memory, int bytesMax) {
         super(bytesMax);
@@ -75,7 +76,7 @@ final class HttpBodyAggregator extends HttpObjectAggregator {
         try {
             memory.reserve(bytes);
         } catch (DatastoreException full) {
-            memory.count(bytes); // still held; released when the connection closes
+            memory.count(bytes); // the bytes are buffered anyway; they are released when the connection closes
             throw full;
         }
     }

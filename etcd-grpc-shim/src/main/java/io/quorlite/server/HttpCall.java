@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts an HTTP/1.1 request to a gRPC {@code ServerCall}, so that services treat it like a call over HTTP/2, including
- * flow control and cancellation. Responses are written in the client's encoding. The {@code ServerCall} methods may be
- * called from any thread; all others are confined to the connection's event loop.
+ * flow control and cancellation. Responses are converted to the request's encoding, such as JSON. The
+ * {@code ServerCall} methods may be called from any thread; all others are confined to the connection's event loop.
  */
 final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpCall.class);
@@ -55,17 +55,17 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private boolean begun;
     private int sent;
     /**
-     * The bytes by which pending responses in the client's encoding exceed their protobuf size. {@link ResponseMeter}
-     * counts only the protobuf size.
+     * The bytes by which the unsent responses are larger as JSON than as protobuf. This class adds them to the
+     * connection's unread bytes, because {@link ResponseMeter} counts only the protobuf size.
      */
     private long uncounted;
 
     private @Nullable BodyBuffers unaryResponse; // the response of a unary method
 
     /**
-     * Creates the call.
+     * Creates the gRPC call for one HTTP/1.1 request.
      *
-     * @param attributes the connection's attributes, which include {@code connection}
+     * @param attributes the gRPC attributes of the call, which must include {@code connection}
      */
     HttpCall(
             MethodDescriptor<InputStream, InputStream> method,
@@ -116,7 +116,10 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         abandon(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
     }
 
-    /** Sends an error to the client on the service's behalf. The service sees the call as cancelled. */
+    /**
+     * Aborts the call from outside the gRPC service, for example at its deadline: sends the error to the client, and
+     * the service sees the call as cancelled.
+     */
     private void abandon(Status status) {
         if (!closed) {
             closed = true;
@@ -135,7 +138,10 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         });
     }
 
-    /** Does nothing. The HTTP headers are sent with the first message, because the status is unknown until then. */
+    /**
+     * Does nothing. The HTTP headers are sent with the first response message, because the HTTP status code is unknown
+     * until then.
+     */
     @Override
     public void sendHeaders(Metadata headers) {}
 
@@ -199,7 +205,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private void deliver() {
         ServerCall.Listener<InputStream> service = listener;
         if (service == null || delivering) {
-            return; // the running delivery or start() sees the new demand
+            return; // the enclosing deliver() call, or start(), delivers the requested messages
         }
         delivering = true;
         while (!closed && requested > 0 && !requests.isEmpty()) {

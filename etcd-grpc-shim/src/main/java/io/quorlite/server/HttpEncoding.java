@@ -11,11 +11,11 @@ import java.util.function.LongConsumer;
 /** The HTTP/1.1 encoding of one gRPC method's messages, such as JSON. Thread-safe. */
 public interface HttpEncoding {
     /**
-     * Parses a request body into protobuf-encoded messages, in order.
+     * Parses an HTTP request body into protobuf-encoded messages, in order.
      *
      * @param body the body, which supports mark and reset
-     * @param memory is called with the bytes that parsing needs before they are allocated, and throws if they are not
-     *     available
+     * @param memory reserves memory: called with the number of bytes that parsing will allocate, and throws if they are
+     *     not available
      * @throws StatusRuntimeException if the body is not a valid request for the method
      */
     List<byte[]> parseRequests(InputStream body, LongConsumer memory);
@@ -24,11 +24,14 @@ public interface HttpEncoding {
     String contentType();
 
     /**
-     * Converts one protobuf-encoded response and writes it to {@code body}, with a delimiter if the method streams
-     * responses.
+     * Converts one protobuf-encoded response to this encoding and writes it to {@code body}, with a delimiter if the
+     * method streams responses.
      */
     void writeResponse(InputStream message, OutputStream body) throws IOException;
 
-    /** Returns the error that is sent instead of a response, or after the last response of a stream. */
+    /**
+     * Converts a gRPC error status to the HTTP error that is sent instead of a response, or after the last response of
+     * a stream.
+     */
     HttpReply errorReply(Status status);
 }

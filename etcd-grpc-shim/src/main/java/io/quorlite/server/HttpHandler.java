@@ -30,19 +30,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the probes and method calls of one HTTP/1.1 connection sequentially. While a request is being served, reading
- * continues in order to detect a disconnect, but pauses once the next request has arrived.
+ * Serves the requests of one HTTP/1.1 connection sequentially: health checks, metrics, and gRPC methods called with
+ * JSON. While a request is being served, the handler keeps reading from the socket to detect a disconnect, and pauses
+ * once the next request has arrived.
  */
 final class HttpHandler extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
 
-    /** The time that a client has to read a probe's response before it is disconnected. */
+    /** The time that a client has to read a health check, metrics or error response before it is disconnected. */
     private static final long UNREAD_SECONDS_MAX = 30;
 
     /** How long the rest of a rejected request is read and discarded before the connection is closed. */
     private static final long LINGER_SECONDS_MAX = 5;
 
-    /** The size up to which a probe response or request parsing gets memory even above the limit. */
+    /**
+     * The size up to which memory for an HTTP response or for parsing a request is granted even if the server's memory
+     * limit is reached, so that health checks and small requests are always served.
+     */
     private static final int SMALL_BYTES = 16 << 10;
 
     private final HttpServerContext shared;
@@ -113,7 +117,7 @@ final class HttpHandler extends ChannelDuplexHandler {
                 + ") rejected; to allow it, add the page's origin to the 'cors' setting";
     }
 
-    // probes
+    // GET endpoints: health checks, version and metrics
 
     private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter answer) {
         String uri = request.uri();
@@ -156,8 +160,9 @@ final class HttpHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * Closes the connection or schedules the next request. Scheduling avoids deep recursion and yields the event loop
-     * if many requests are pipelined.
+     * Continues after a response has been sent: closes the connection, or schedules the next request on the event loop.
+     * Scheduling instead of calling directly avoids deep recursion, and lets other connections run if many requests are
+     * pipelined.
      */
     private void onResponseSent(ChannelHandlerContext ctx, HttpResponseWriter answer) {
         if (answer.keepsAlive() && !closing) {
@@ -167,7 +172,7 @@ final class HttpHandler extends ChannelDuplexHandler {
         }
     }
 
-    // calls
+    // POST calls of gRPC methods
 
     private void call(
             ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpResponseWriter answer) {
@@ -212,7 +217,8 @@ final class HttpHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * Parses the request body within the memory limit. The limit matters because the caller is not authenticated yet.
+     * Parses the HTTP request body into protobuf messages. The memory for parsing counts against the server's limit,
+     * because any client can send a body before it is authenticated.
      */
     private List<byte[]> messages(HttpEncoding form, FullHttpRequest request) {
         AtomicLong taken = new AtomicLong();

@@ -38,7 +38,7 @@ final class HttpMetadata {
                 metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
             }
         } catch (IllegalArgumentException none) {
-            return; // skip it: a gRPC client could not send it either
+            return; // skip the invalid header: a gRPC client could not send it either
         }
     }
 

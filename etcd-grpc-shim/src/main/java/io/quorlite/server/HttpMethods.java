@@ -15,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 final class HttpMethods {
     private final Map<String, Served> byPath = new HashMap<>();
     /**
-     * The encoding for each first path segment, so that an unknown path below it gets an error in the client's
-     * encoding.
+     * The encoding, such as JSON, of the methods below each first path segment, such as {@code /v3}. It is used to
+     * format the error for an unknown path below that segment.
      */
     private final Map<String, HttpEncoding> forms = new HashMap<>();
 
     /**
-     * A method and its HTTP encoding.
+     * A gRPC method that is served over HTTP/1.1, and its encoding, such as JSON.
      *
      * @param definition the method, with messages as encoded bytes
      */
     record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpEncoding form) {}
 
     /**
-     * Builds the table of paths.
+     * Builds the table from HTTP paths to gRPC methods.
      *
-     * @param services the services, with messages as encoded bytes
+     * @param services the gRPC services, with messages as encoded bytes
      */
     HttpMethods(List<ServiceFamily> families, List<ServerServiceDefinition> services) {
         Map<String, ServerMethodDefinition<InputStream, InputStream>> byName = new HashMap<>();
@@ -53,8 +53,8 @@ final class HttpMethods {
         if (byPath.put(path, new Served(served, method.form())) != null) {
             throw new IllegalArgumentException("two service families register the HTTP path " + path);
         }
-        // Prefer a unary method's encoding: most methods are unary, so a client with a wrong path expects a unary
-        // error.
+        // For errors on unknown paths, prefer a unary method's error format to a streaming method's: most methods are
+        // unary, so that is what the client most likely expects.
         if (served.getMethodDescriptor().getType().serverSendsOneMessage()) {
             forms.put(firstSegment(path), method.form());
         } else {
@@ -72,7 +72,8 @@ final class HttpMethods {
     }
 
     /**
-     * Returns the encoding for an unknown path, chosen by its first segment, or null if no method shares that segment.
+     * Returns the encoding in which to report that an HTTP path is unknown: that of the methods with the same first
+     * path segment, such as {@code /v3}. Returns null if there are no such methods.
      */
     @Nullable HttpEncoding encodingForPrefix(String path) {
         return forms.get(firstSegment(path));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The HTTP probes of all service families, by path. They accept only GET. Thread-safe. */
+/** The server's HTTP GET endpoints, such as {@code /health} and {@code /metrics}, by path. Thread-safe. */
 record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
     static HttpPaths of(List<ServiceFamily> families) {
         Map<String, ServiceFamily.Probe> all = new HashMap<>();
@@ -21,7 +21,8 @@ record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
     }
 
     /**
-     * Runs the probe for a request, or returns 404 or 405.
+     * Runs the handler of an HTTP GET endpoint. Responds with 404 for an unknown path, and with 405 for a method other
+     * than GET.
      *
      * @param uri a path with an optional query
      */

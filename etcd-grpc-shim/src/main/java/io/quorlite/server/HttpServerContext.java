@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 /**
  * The state that all HTTP/1.1 connections of a server share.
  *
+ * @param probes the GET endpoints, such as health checks and metrics
  * @param answers the memory limiter for request bodies and responses
  * @param messageBytesMax the size limit of a decoded request message
  */
@@ -16,7 +17,10 @@ record HttpServerContext(
         ResponseMemoryLimiter answers,
         CallCounts counts,
         int messageBytesMax) {
-    /** The ratio of the body limit to the message limit. Base64 adds a third, and JSON may contain whitespace. */
+    /**
+     * How many times larger than the gRPC message size limit an HTTP request body may be. In JSON, Base64 adds a third
+     * to the size, and there may be whitespace.
+     */
     private static final int BODY_FACTOR = 2;
 
     /** Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}. */

@@ -13,12 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Rejects calls that require a leader (metadata {@code hasleader: true}) after this member has had no leader for three
- * election timeouts. Open streams with that metadata are closed as well.
+ * Rejects gRPC calls that require a leader (metadata {@code hasleader: true}) after this member has had no leader for
+ * three election timeouts. Open streams with that metadata are closed as well.
  *
- * <p>The delay matters because clients treat the error as final: a Kubernetes API server whose watch is rejected during
- * an election drops its cache and relists everything. An election normally ends within the delay, and data served
- * meanwhile is no staler than on any follower.
+ * <p>The rejection is delayed because it is costly for clients: a Kubernetes API server whose watch is rejected during
+ * an election drops its cache and relists everything. An election normally ends within the three timeouts, and data
+ * served meanwhile is no staler than on any follower.
  *
  * <p>Thread-safe, but only one thread may call {@link #electionTimeoutPassed}.
  */
@@ -28,8 +28,8 @@ final class LeaderGate {
     private static final int TIMEOUTS_MAX = 3;
 
     /**
-     * The shortest check interval, which is etcd's election timeout. On a busy machine, a shorter timeout in the store
-     * does not make elections faster.
+     * The minimum interval between checks for a leader, equal to etcd's default election timeout. A store with a
+     * shorter election timeout gets this interval too, because on a busy machine its elections take just as long.
      */
     private static final long INTERVAL_MILLIS_MIN = 1_000;
 
@@ -46,7 +46,10 @@ final class LeaderGate {
         return Math.max(INTERVAL_MILLIS_MIN, electionTimeout.toMillis());
     }
 
-    /** Returns an interceptor that rejects calls with the status {@code noLeader}. */
+    /**
+     * Returns an interceptor that fails calls that require a leader with the status {@code noLeader}, once this member
+     * has had no leader for three election timeouts.
+     */
     ServerInterceptor interceptor(Status noLeader) {
         return new ServerInterceptor() {
             @Override
@@ -92,7 +95,10 @@ final class LeaderGate {
         };
     }
 
-    /** Counts one more election timeout, and closes the guarded streams if there has been no leader for too long. */
+    /**
+     * Checks whether this member has a leader; called once per election timeout. After three consecutive checks without
+     * a leader, closes the open streams that require one.
+     */
     void electionTimeoutPassed() {
         timeoutsWithoutLeader = hasLeader.getAsBoolean() ? 0 : timeoutsWithoutLeader + 1;
         if (timeoutsWithoutLeader >= TIMEOUTS_MAX) {
@@ -101,7 +107,10 @@ final class LeaderGate {
         }
     }
 
-    /** A call that another thread may close safely. Anything sent after the close is dropped. */
+    /**
+     * A streaming gRPC call that requires a leader, wrapped so that the timer thread can close it safely when the
+     * leader is lost. Anything that the service sends after the close is dropped.
+     */
     private static final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final Status noLeader;
         private boolean closed;

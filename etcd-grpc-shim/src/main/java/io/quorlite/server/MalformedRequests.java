@@ -21,8 +21,8 @@ final class MalformedRequests implements ServerInterceptor {
     private MalformedRequests() {}
 
     /**
-     * Wraps {@code service} so that requests are parsed inside this interceptor and {@code others}, which therefore see
-     * encoded bytes and parse failures.
+     * Wraps {@code service} with this interceptor and {@code others}. Requests are parsed only after they have passed
+     * the interceptors, so the interceptors see encoded bytes and can catch parse failures.
      */
     static ServerServiceDefinition wrap(BindableService service, ServerInterceptor... others) {
         List<ServerInterceptor> interceptors = new ArrayList<>(List.of(others));
@@ -51,7 +51,7 @@ final class MalformedRequests implements ServerInterceptor {
 
             @Override
             public void onHalfClose() {
-                if (!refused) { // there is no request to serve
+                if (!refused) { // after a parse failure the service has no request to handle
                     super.onHalfClose();
                 }
             }

@@ -15,15 +15,15 @@ import org.slf4j.LoggerFactory;
  */
 final class MetadataLimit implements ServerInterceptor {
     /**
-     * The metadata size limit, far above the trace context that a Kubernetes API server forwards. etcd allows 16 MiB,
-     * but Netty recopies the whole header block for every further 16 KiB, so such a request would block its event loop
-     * for seconds.
+     * The size limit of a call's gRPC metadata, far above the tracing headers that a Kubernetes API server forwards.
+     * etcd allows 16 MiB, but Netty copies the whole header block again for every 16 KiB received, so metadata of that
+     * size would block an event loop for seconds.
      */
     static final int BYTES_MAX = 1 << 20;
 
     /**
-     * The limit that HTTP/2 enforces and advertises to clients. It is higher, so that most oversized requests get this
-     * class's error.
+     * The metadata size limit that the HTTP/2 layer enforces and advertises to clients. It is higher than
+     * {@link #BYTES_MAX}, so that most oversized requests reach this interceptor and get a descriptive error.
      */
     static final int READ_BYTES_MAX = 2 * BYTES_MAX;
 
@@ -48,7 +48,8 @@ final class MetadataLimit implements ServerInterceptor {
     private static long size(Metadata headers) {
         long size = 0;
         for (byte[] part : InternalMetadata.serialize(headers)) {
-            size += part.length + FIELD_BYTES / 2; // each part is half a field: a name or a value
+            // names and values alternate, so each gets half of a field's overhead
+            size += part.length + FIELD_BYTES / 2;
         }
         return size;
     }

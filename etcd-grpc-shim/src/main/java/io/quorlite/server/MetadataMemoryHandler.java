@@ -10,12 +10,12 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorlite.datastore.DatastoreException;
 
 /**
- * Charges incoming gRPC metadata to the response memory limit. HTTP/2 buffers a header block until its last frame,
- * which a client may never send. This handler is placed directly before the HTTP/2 handler. A request's first frame, at
- * most 16 KiB, is not counted.
+ * Counts incoming gRPC metadata (HTTP/2 headers) against the memory limit of {@link ResponseMemoryLimiter}. This is
+ * needed because Netty buffers a header block until its last frame, which a client may never send. The handler is
+ * placed directly before Netty's HTTP/2 handler. A request's first header frame, at most 16 KiB, is not counted.
  */
 final class MetadataMemoryHandler extends ChannelInboundHandlerAdapter {
-    /** Each header byte is held twice: as received and as decoded. */
+    /** The number of copies of each HTTP/2 header byte in memory: one as received and one as decoded. */
     private static final int COPIES = 2;
 
     private static final String GOAWAY_MESSAGE =
@@ -29,7 +29,10 @@ final class MetadataMemoryHandler extends ChannelInboundHandlerAdapter {
     private final ResponseMemoryLimiter memory;
     private final byte[] header = new byte[Http2CodecUtil.FRAME_HEADER_LENGTH];
     private int headerLength;
-    /** The number of bytes before the next frame starts. */
+    /**
+     * The number of incoming bytes to skip until the next HTTP/2 frame header; initially the length of the connection
+     * preface.
+     */
     private int rest = Http2CodecUtil.connectionPrefaceBuf().readableBytes();
 
     private long reservedBytes;

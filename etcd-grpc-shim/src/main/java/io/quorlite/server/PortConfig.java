@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listen TCP addresses, and Unix sockets as {@link java.net.UnixDomainSocketAddress}
  * @param security the mutual TLS settings for the TCP addresses, or null for plaintext
- * @param electionTimeout the store's election timeout; see {@link LeaderGate}
+ * @param electionTimeout the store's election timeout, from which {@link LeaderGate} derives when to reject calls that
+ *     require a leader
  * @param messageBytesMax the size limit of an inbound message
  * @param concurrentStreamsMax the limit of open streams per connection
  * @param pageOrigins the CORS origins that may call methods over HTTP, such as {@code https://ui.example.org}, or

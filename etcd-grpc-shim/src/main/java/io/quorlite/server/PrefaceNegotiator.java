@@ -57,8 +57,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     }
 
     /**
-     * Buffers a connection's first bytes, after TLS decryption, until they identify the protocol. A silent connection
-     * is closed after the request timeout.
+     * Buffers a connection's first bytes, after TLS decryption, until they show whether the client speaks HTTP/2 or
+     * HTTP/1.1. If that takes longer than the HTTP request timeout, the connection is closed.
      */
     private final class Sniffer extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler grpcHandler;

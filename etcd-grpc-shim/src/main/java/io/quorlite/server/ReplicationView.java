@@ -4,19 +4,19 @@ import io.quorlite.replication.ReplicationStatus;
 import java.util.function.Supplier;
 
 /**
- * A cached view of the member's Raft status (role, term, leader), for response headers and the leader check. Reading
- * the live status takes the Raft library's lock, on which event loops and the apply thread must not wait. The live
- * status is read only if the cached one shows no leader. Thread-safe.
+ * A cached view of the member's Raft status (role, term, leader), used for the term in response headers and to reject
+ * calls that require a leader. Reading the live status takes the Raft library's lock, on which event loops and the
+ * apply thread must not wait. The live status is read only if the cached one shows no leader. Thread-safe.
  */
 public final class ReplicationView {
     private final Supplier<ReplicationStatus> recent;
     private final Supplier<ReplicationStatus> now;
 
     /**
-     * Creates the view.
+     * Creates the view of the member's Raft status.
      *
      * @param recent supplies the cached status without blocking
-     * @param now supplies the live status
+     * @param now supplies the live status, and may block
      */
     public ReplicationView(Supplier<ReplicationStatus> recent, Supplier<ReplicationStatus> now) {
         this.recent = recent;

@@ -5,14 +5,17 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * A pool of large arrays for the chunks of long responses, which saves the JVM from zeroing and the collector from
- * copying them for each response. The pool is bounded and uses soft references, so unused memory can be reclaimed.
- * Chunks in use are charged to {@link ResponseMemoryLimiter}. Thread-safe.
+ * A pool of large byte arrays into which long responses are encoded. Reusing them saves the cost of zeroing new arrays,
+ * and of the garbage collector copying them, for each response. The pool is bounded and uses soft references, so unused
+ * memory can be reclaimed. Arrays in use count against the limit of {@link ResponseMemoryLimiter}. Thread-safe.
  */
 public final class ResponseChunkPool implements EncodedReply.Lender {
     public static final int CHUNK_BYTES = 256 << 10;
 
-    /** The pool's capacity: enough for one large range response. If the pool is empty, a chunk is allocated. */
+    /**
+     * The maximum number of free arrays that the pool keeps: enough for one large range response. If the pool is empty,
+     * a new array is allocated.
+     */
     private static final int POOL_SIZE_MAX = (16 << 20) / CHUNK_BYTES;
 
     private final ResponseMemoryLimiter answers;
@@ -23,9 +26,9 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
     }
 
     /**
-     * Returns an array of {@link #CHUNK_BYTES} with undefined contents.
+     * Takes an array of {@link #CHUNK_BYTES} with undefined contents from the pool, or allocates one.
      *
-     * @throws io.quorlite.datastore.DatastoreException if the response memory is exhausted
+     * @throws io.quorlite.datastore.DatastoreException if the memory limit for responses is reached
      */
     public byte[] take() {
         answers.reserve(CHUNK_BYTES);
@@ -41,7 +44,10 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
         return new byte[CHUNK_BYTES];
     }
 
-    /** Releases those {@code parts} that came from this pool. The caller must not use them afterwards. */
+    /**
+     * Returns the arrays in {@code parts} that came from this pool to the pool, and ignores the others. The caller must
+     * not use them afterwards.
+     */
     @Override
     public void release(List<byte[]> parts) {
         for (byte[] part : parts) {

@@ -8,29 +8,38 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Limits the memory of unread responses and of range responses under construction, over all clients. Above the limit,
- * new ranges are rejected, and the stalled clients with the most unread data are disconnected. This protects the memory
- * of the store and its peer connections. Other responses are counted but never rejected, because they report operations
- * that have already happened. Thread-safe.
+ * Limits the total memory of responses that clients have not read yet and of range responses that are being encoded, so
+ * that enough remains for the store and its peer connections. Above the limit, new range requests are rejected, and
+ * clients that have stopped reading are disconnected, those with the most unread data first. Responses to other
+ * requests are counted but never rejected, because they report operations that have already taken effect. Thread-safe.
  */
 public final class ResponseMemoryLimiter {
-    /** The error message for a rejected range. The request had no effect and may be retried. */
+    /**
+     * The error message for a request, usually a range read, that is rejected because the memory limit for responses is
+     * reached. The request had no effect and may be retried.
+     */
     static final String REJECTION_MESSAGE =
             "the memory limit for responses is reached, by this response or by others that clients"
                     + " have not read yet; request fewer keys with a limit, or retry later";
 
-    /** The message for a client that is disconnected. */
+    /** The message sent to a client that is disconnected because it has stopped reading its responses. */
     static final String DISCONNECT_MESSAGE =
             "the server closed the connection to free the memory of responses that this client has"
                     + " not read; reconnect and read responses promptly";
 
-    /** The fraction of the limit (one quarter) that disconnecting clients aims to free. */
+    /**
+     * When memory is low, clients that have stopped reading are disconnected until the limit divided by this value (one
+     * quarter) is free.
+     */
     private static final int FREED_DIVISOR = 4;
 
     private final long bytesMax;
     private final LongAdder bytes = new LongAdder();
     private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
-    /** Whether a request was rejected and less than a quarter of the limit has been free since. */
+    /**
+     * Whether a request was recently rejected for lack of memory, which causes clients that have stopped reading to be
+     * disconnected. Cleared once a quarter of the limit is free.
+     */
     private volatile boolean rejected;
 
     public ResponseMemoryLimiter(long bytesMax) {
@@ -51,7 +60,8 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Reserves memory for part of a range response or of a request. Release it with {@link #count}.
+     * Reserves {@code more} bytes for encoding a response or for buffering a request. Release them by calling
+     * {@link #count} with a negative value.
      *
      * @throws DatastoreException if the limit would be exceeded
      */
@@ -64,8 +74,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Checks that a response of {@code size} bytes fits within the limit. Use it only for responses to reads. Small
-     * responses always pass, as small ranges do.
+     * Checks that a response of {@code size} bytes fits within the memory limit. Use it only for reads, because
+     * rejecting a write's response would hide that the write took effect. A response smaller than
+     * {@link ResponseChunkPool#CHUNK_BYTES} always passes.
      *
      * @throws DatastoreException if the limit would be exceeded
      */
@@ -91,8 +102,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Checks for stalled clients; must be called once a second. If memory is low, disconnects the clients that have
-     * read nothing for {@link ClientConnection#STALLED_CHECKS} checks, largest unread size first.
+     * Disconnects clients that have stopped reading their responses, if memory is low; must be called once a second. It
+     * selects the clients that have read nothing for {@link ClientConnection#STALLED_CHECKS} calls, those with the most
+     * unread bytes first.
      */
     void evictStalledClients() {
         List<Stalled> stalled = connections.stream()
@@ -117,9 +129,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * A stalled connection.
+     * A connection whose client has stopped reading.
      *
-     * @param bytes its unread bytes at the time of the check
+     * @param bytes the size of its unread responses when the stall was detected
      */
     private record Stalled(ClientConnection connection, long bytes) {}
 }

@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * An interceptor factory that accounts for unread response bytes and limits the number of long-lived calls. It must be
- * installed at a layer where messages are encoded bytes. Thread-safe.
+ * Creates gRPC interceptors that count the response bytes that clients have not read yet, and that limit the number of
+ * long-lived calls, such as watches. The interceptors must be installed at a layer where messages are encoded bytes.
+ * Thread-safe.
  */
 final class ResponseMeter {
     /** The smallest buffer that gRPC allocates for a response. */
@@ -34,10 +35,11 @@ final class ResponseMeter {
     }
 
     /**
-     * Returns the metering interceptor for one service family.
+     * Returns the interceptor that counts unread responses and limits long-lived calls for one group of gRPC services.
      *
-     * @param words creates the family's error for a call over the limit
-     * @param waits whether a unary method may wait indefinitely; see {@link ServiceFamily#waits}
+     * @param words creates the error status for a call over the limit
+     * @param waits whether a unary method may wait indefinitely, and so counts as long-lived; see
+     *     {@link ServiceFamily#waits}
      */
     ServerInterceptor interceptor(ErrorStatuses words, Predicate<String> waits) {
         return new ServerInterceptor() {
@@ -89,8 +91,9 @@ final class ResponseMeter {
         }
 
         /**
-         * Sends the response and counts it afterwards. By then a range response has released its own chunks, which
-         * would otherwise count twice.
+         * Sends the response, and only then adds its size to the call's unread bytes. Sending returns a range
+         * response's pooled buffers, which count against the same memory limit, so this order avoids counting the
+         * response twice.
          */
         @Override
         public void sendMessage(R message) {
@@ -101,8 +104,8 @@ final class ResponseMeter {
     }
 
     /**
-     * A metered streaming call. If the transport is ready, everything sent earlier counts as read; at most 32 KiB of it
-     * may still be buffered.
+     * A streaming gRPC call whose unread response bytes are counted. Whenever gRPC reports the stream as ready, all
+     * responses sent so far count as read, although up to 32 KiB may still be buffered.
      */
     private static final class MeteredStream<Q, R> extends MeteredCall<Q, R> {
         MeteredStream(ServerCall<Q, R> call, ClientConnection.Unread unread) {

@@ -9,8 +9,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
  * Reports each outgoing HTTP/2 DATA frame to its {@link ClientConnection}. Flow control releases a frame only after the
- * client has read earlier ones, so this distinguishes a slow reader of a large response from a stalled one. The handler
- * sits directly below the HTTP/2 codec, which writes each frame header as a separate buffer.
+ * client has read earlier ones, so these reports distinguish a client that reads a large response slowly from one that
+ * has stopped reading. The handler sits between Netty's HTTP/2 codec and the socket, and relies on the codec writing
+ * each frame header as a separate buffer.
  */
 final class ResponseProgressHandler extends ChannelOutboundHandlerAdapter {
     // HTTP/2 frame header: length (3 bytes), type (1), flags (1), stream ID (4).

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 /** A server's event loop groups and channel type: native epoll if available, otherwise NIO. */
 record ServerEventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup workers) implements AutoCloseable {
     /**
-     * The quiet period at shutdown, in which store threads that have just responded can still submit their remaining
-     * work.
+     * How long the event loops keep accepting tasks at shutdown (Netty's quiet period), so that store threads that are
+     * just completing a request can still submit their tasks.
      */
     private static final long QUIET_MILLIS = 100;
 
@@ -40,8 +40,10 @@ record ServerEventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup w
     }
 
     /**
-     * Creates a server channel for {@code address}, which must come from {@link #bindable}. {@code accepted} limits its
-     * connections.
+     * Creates a listening channel of the type that {@code address} needs.
+     *
+     * @param address an address that {@link #bindable} has converted for Netty
+     * @param accepted limits the number of connections that the channel accepts
      */
     ServerChannel listening(SocketAddress address, AcceptLimit accepted) {
         ServerChannel channel;

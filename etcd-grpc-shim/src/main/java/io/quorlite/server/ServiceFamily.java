@@ -13,12 +13,15 @@ import java.util.concurrent.CompletableFuture;
 public interface ServiceFamily {
     List<BindableService> services();
 
-    /** Returns the HTTP GET handlers by path. Paths must be unique among a server's families. */
+    /**
+     * Returns the handlers of HTTP GET endpoints, such as health checks and metrics, by path. A path must be unique
+     * among all service families of a server.
+     */
     Map<String, Probe> probes();
 
     /**
-     * Returns the methods that can also be called with an HTTP POST, by path. Paths must be unique among a server's
-     * families.
+     * Returns the gRPC methods that can also be called with an HTTP POST, by path. A path must be unique among all
+     * service families of a server.
      */
     default Map<String, HttpPostMethod> posts() {
         return Map.of();
@@ -33,24 +36,27 @@ public interface ServiceFamily {
     }
 
     /**
-     * Maps a failure to the status that this family's clients expect. The failure may be the server's own rejection of
-     * a call.
+     * Maps an exception to the gRPC status that the clients of these services expect. The server also uses it for
+     * errors that it raises itself, such as overload or no leader.
      */
     Status status(Throwable failure);
 
-    /** Disconnects stalled clients if memory that the family manages is low. Called once a second. */
+    /**
+     * Disconnects clients that have stopped reading, if memory that these services manage themselves, such as that of
+     * queued watch events, is low. The server calls this once a second.
+     */
     void checkStalledClients();
 
     /** Closes long-lived streams because the server is stopping. */
     void stop();
 
-    /** The handler of an HTTP GET path. */
+    /** The handler of an HTTP GET endpoint, such as {@code /health} or {@code /metrics}. */
     @FunctionalInterface
     interface Probe {
         /**
-         * Handles a request.
+         * Handles an HTTP GET request.
          *
-         * @param query all values of each query parameter
+         * @param query the request's query parameters, each with all its values
          */
         CompletableFuture<HttpReply> answer(Map<String, List<String>> query);
     }

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the results of futures as unary responses. Responses are handed to the connection's event loop, so that those
- * of one batch of writes share one socket write per connection. If they were sent from the completing thread, each
- * would wake the loop and be flushed alone.
+ * Sends the results of futures as unary gRPC responses. Responses are passed to the connection's event loop, so that
+ * the responses to one batch of writes share one socket write per connection. If the thread that completes the future
+ * sent them, each response would wake the event loop and be flushed separately.
  *
- * <p>Pre-encoded read responses are sent directly from the completing thread: most reads complete on the loop anyway,
- * and the reader threads have little else to do. Thread-safe.
+ * <p>Pre-encoded read responses are the exception, and are sent by the completing thread: most reads complete on the
+ * event loop anyway, and the store's read threads have little else to do. Thread-safe.
  */
 public final class UnaryReplies {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryReplies.class);
@@ -30,7 +30,7 @@ public final class UnaryReplies {
     private final ErrorStatuses refusals;
 
     /**
-     * Creates the responder.
+     * Creates a sender of unary gRPC responses.
      *
      * @param words maps a failure to the status that clients receive
      */
@@ -91,7 +91,8 @@ public final class UnaryReplies {
             client.onNext(message);
         } finally {
             if (message instanceof EncodedReply encoded) {
-                encoded.written(); // also if the call was cancelled and nothing was sent
+                // releases the response's buffers, even if the call was cancelled and nothing was sent
+                encoded.written();
             }
         }
         client.onCompleted();

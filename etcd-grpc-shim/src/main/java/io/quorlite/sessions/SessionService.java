@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 
 /** The gRPC service for remote SQL sessions, with one stream per session. Thread-safe. */
 public final class SessionService implements BindableService {
-    /** The limit of a client's messages in flight: one call, plus out-of-band messages that overtake it. */
+    /**
+     * The maximum number of a client's requests that await a reply. A session has one SQL call at a time; the rest is
+     * for requests that overtake that call, such as cancellations.
+     */
     private static final int WAITING_MAX = 8;
 
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
@@ -32,10 +35,10 @@ public final class SessionService implements BindableService {
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
     /**
-     * Creates the service.
+     * Creates the gRPC service for remote SQL sessions.
      *
-     * @param access called when a stream opens; returns a check that throws once the stream's client is no longer
-     *     authorized
+     * @param access called when a stream opens; returns a check that is run for each message and throws once the
+     *     stream's client is no longer authorized
      * @param statusMapper maps a failure to the status that clients receive
      */
     public SessionService(SessionHost host, Supplier<Runnable> access, Function<Throwable, Status> statusMapper) {
@@ -59,7 +62,7 @@ public final class SessionService implements BindableService {
         return stream;
     }
 
-    /** Runs the session host's housekeeping. Must be called periodically. */
+    /** Closes the SQL sessions that have exceeded the idle timeout. Must be called periodically. */
     public void runHousekeeping() {
         host.closeIdleSessions();
     }
@@ -70,7 +73,7 @@ public final class SessionService implements BindableService {
         host.close();
     }
 
-    /** One client's stream. Confined to its connection's event loop. */
+    /** The gRPC stream of one remote SQL session. Confined to its connection's event loop. */
     private final class Stream extends ServerCall.Listener<SessionFrame> {
         private final ServerCall<SessionFrame, SessionFrame> call;
         private final Runnable allowed;
@@ -120,10 +123,10 @@ public final class SessionService implements BindableService {
             if (parts.size() == 0) {
                 return last;
             }
-            client.release(parts.size()); // the host accounts for the message from here on
+            client.release(parts.size()); // the SessionHost counts the message's memory from here on
             parts.writeBytes(last);
             byte[] message = parts.toByteArray();
-            parts = new ByteArrayOutputStream(0); // reset() would retain a large, unaccounted buffer
+            parts = new ByteArrayOutputStream(0); // reset() would keep a large buffer that no memory limit counts
             return message;
         }
 

@@ -17,9 +17,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the holder of a {@link WaitQueue} and its value, starting now. Every holder and value is reported in order,
- * however briefly it lasted, unless the history has been compacted. Changes are fetched on demand, so a slow consumer
- * causes no buffering. Confined to one serial executor, like {@link Waiter}.
+ * Reports each successive leader of an election, that is, the first key of its {@link WaitQueue} (the holder), and each
+ * change of that key's value, starting now. Every holder and value is reported in order, however briefly it lasted,
+ * unless the history has been compacted. Changes are fetched on demand, so a slow consumer causes no buffering.
+ * Confined to one serial executor.
  */
 public final class HolderObserver {
     private final StoreClient store;
@@ -27,14 +28,17 @@ public final class HolderObserver {
     private final Executor executor;
 
     /**
-     * Events that were received but not yet reported. They concern the holder's key, or all candidates if there is no
-     * holder.
+     * Watch events that were received but not yet reported. They concern the current election leader's key, or any
+     * candidate's key if there is no leader.
      */
     private final Queue<KeyEvent> pendingEvents = new ArrayDeque<>();
 
-    /** The revision up to which everything has been reported, or 0 at the start. */
+    /**
+     * The store revision up to which all changes of the election's leader have been reported, or 0 before the first
+     * read.
+     */
     private long through;
-    /** Whether the holder at {@link #through} still has to be looked up. */
+    /** Whether the election's leader at revision {@link #through} is unknown, and must be read from the store. */
     private boolean needsLookup = true;
 
     private @Nullable Bytes holder;
@@ -42,9 +46,9 @@ public final class HolderObserver {
     private boolean ended;
 
     /**
-     * A holder's key and value.
+     * The key and value of an election's leader, which is first in the wait queue.
      *
-     * @param revision a revision at which this key held the lock with this value
+     * @param revision a store revision at which this key was the leader with this value
      */
     public record Holder(KeyValue kv, long revision) {}
 
@@ -54,14 +58,17 @@ public final class HolderObserver {
         this.executor = executor;
     }
 
-    /** Returns the next holder or value. Call it only after the previous future has completed. */
+    /**
+     * Returns a future for the election's next leader, or for the current leader's next value. Call it only after the
+     * previous future has completed.
+     */
     public CompletableFuture<Holder> next() {
         CompletableFuture<Holder> next = new CompletableFuture<>();
         advance(next);
         return next;
     }
 
-    /** Stops observing. */
+    /** Stops observing the election, and cancels the pending watch. */
     public void close() {
         ended = true;
         if (awaited != null) {
@@ -96,7 +103,8 @@ public final class HolderObserver {
     }
 
     /**
-     * Switches to a new holder and drops the buffered events. Those that matter are received again from the next watch.
+     * Records the key of the election's new leader, or null if there is none, and drops the buffered watch events. The
+     * next watch delivers the relevant ones again.
      */
     private void follow(@Nullable Bytes newHolder) {
         holder = newHolder;
@@ -136,7 +144,10 @@ public final class HolderObserver {
         return cause instanceof DatastoreException refused && refused.kind() == DatastoreException.Kind.COMPACTED;
     }
 
-    /** Waits for any change of the holder's key or, if there is no holder, for a put in the queue. */
+    /**
+     * Waits for any change of the election leader's key or, if there is no leader, for a candidate to join the wait
+     * queue.
+     */
     private void awaitChange(CompletableFuture<Holder> next) {
         KeyRange keys = holder == null ? line.keys() : KeyRange.single(holder);
         NextChange change = NextChange.of(
@@ -147,7 +158,8 @@ public final class HolderObserver {
                 next.completeExceptionally(failure);
                 return;
             }
-            if (events.isEmpty()) { // compacted: skip the missed holders and restart from now
+            if (events.isEmpty()) {
+                // the history was compacted: skip the missed leaders and restart at the current revision
                 follow(null);
                 through = 0;
                 needsLookup = true;

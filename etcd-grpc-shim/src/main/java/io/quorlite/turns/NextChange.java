@@ -28,8 +28,9 @@ final class NextChange implements WatchSink {
     }
 
     /**
-     * Returns the events of the next change, as complete revisions in order, or an empty list if the start revision has
-     * been compacted. Completes on {@code executor}, so that the watch hub's thread is not blocked.
+     * Returns the events of the watched keys' next change, as complete revisions in order, or an empty list if the
+     * watch's start revision has been compacted. Completes on {@code executor}, so that the thread that dispatches
+     * watch events is not blocked.
      */
     CompletableFuture<List<KeyEvent>> events(Executor executor) {
         return result.whenCompleteAsync((events, failure) -> stream.close(), executor);

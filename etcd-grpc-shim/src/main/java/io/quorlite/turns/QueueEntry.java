@@ -3,9 +3,9 @@ package io.quorlite.turns;
 import io.quorlite.mvcc.Bytes;
 
 /**
- * A participant's entry in a {@link WaitQueue}.
+ * A client's entry in the {@link WaitQueue} of a lock or election.
  *
  * @param lease the lease that the key is attached to
- * @param since the key's create revision; the entry with the lowest one is first
+ * @param since the key's create revision; the entry with the lowest one is first in the queue
  */
 public record QueueEntry(Bytes key, long lease, long since) {}

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The wait queue of a lock or election. Each participant has a key below the name, derived from its lease ID, and the
- * oldest key holds the lock. The key layout is etcd's, so clients that implement etcd's recipes on the KV API share the
- * same queue. Thread-safe and non-blocking.
+ * The wait queue of a lock or election. Each participating client has the key {@code NAME/LEASE_ID}, and the client
+ * whose key was created first holds the lock or leads the election. The key layout is etcd's, so clients that implement
+ * etcd's lock and election recipes on the KV API share the same queue. Thread-safe and non-blocking.
  */
 public final class WaitQueue {
-    /** The TTL of the lease that is granted to a participant without one. */
+    /** The TTL of the lease that is granted automatically if a lock or election request names no lease. */
     private static final long LEASE_SECONDS = 60;
 
     private final StoreClient store;
@@ -34,16 +34,21 @@ public final class WaitQueue {
     }
 
     /**
-     * The result of joining the queue.
+     * The result of a client joining the wait queue of a lock or election.
      *
+     * @param place the client's entry in the queue
      * @param revision the store's revision at the time of joining
-     * @param isNew whether the participant's key was created by this call
+     * @param isNew whether the client's key was created by this call
      * @param says the key's previous value, or empty if the key is new
-     * @param isFirst whether the participant is first in the queue
+     * @param isFirst whether the client is first in the queue
      */
     record Arrival(QueueEntry place, long revision, boolean isNew, Bytes says, boolean isFirst) {}
 
-    /** Appends a key for the lease to the queue, or finds the lease's existing key. */
+    /**
+     * Adds a client to the wait queue by creating a key for its lease, unless that key already exists.
+     *
+     * @param lease the client's lease, or 0 to grant a new lease
+     */
     CompletableFuture<Arrival> enter(long lease, Bytes value) {
         return leased(lease).thenCompose(known -> {
             Bytes key = prefix.concat(Bytes.utf8(Long.toString(known, 16)));
@@ -76,16 +81,16 @@ public final class WaitQueue {
     }
 
     /**
-     * A participant's view of the queue at one revision.
+     * The key directly ahead of a waiting client in the queue, as read at one revision.
      *
-     * @param before the immediate predecessor, whose deletion requires another check; empty if the participant is first
+     * @param before that key, whose deletion makes the client check the queue again; empty if the client is first
      */
     record View(long revision, List<KeyValue> before) {}
 
     /**
-     * Reads the immediate predecessor of {@code place}.
+     * Reads the key that is directly ahead of the entry {@code place} in the wait queue.
      *
-     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the key of {@code place} has been deleted.
+     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's own key has been deleted.
      */
     CompletableFuture<View> readPredecessor(QueueEntry place) {
         Txn txn = new Txn(
@@ -101,17 +106,18 @@ public final class WaitQueue {
     }
 
     /**
-     * Reads the holder's key and value: one row, or none if the queue is empty. A {@code revision} of 0 means the
-     * current revision.
+     * Reads the first key of the wait queue, which holds the lock or leads the election. The result has one row, or
+     * none if the queue is empty. A {@code revision} of 0 means the current revision.
      */
     public CompletableFuture<RangeResult> first(long revision) {
         return store.range(byAge(Op.SortOrder.ASCEND, revision, 0), ReadLevel.LINEARIZABLE);
     }
 
     /**
-     * Sets the value of the key of {@code place}, and completes with the store's revision.
+     * Sets the value of the queue entry {@code place}, as in an election's Proclaim, and completes with the store's
+     * revision.
      *
-     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the key has been deleted.
+     * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's key has been deleted.
      */
     public CompletableFuture<Long> setValue(QueueEntry place, Bytes value) {
         return leased(place.lease())
@@ -125,7 +131,10 @@ public final class WaitQueue {
                 });
     }
 
-    /** Deletes the key of {@code place} if it still exists, and completes with the store's revision. */
+    /**
+     * Removes the entry {@code place} from the wait queue by deleting its key, if the key still exists. Completes with
+     * the store's revision.
+     */
     public CompletableFuture<Long> leave(QueueEntry place) {
         Op deletion = new Op.DeleteRange(KeyRange.single(place.key()), false);
         return store.txn(ifPresent(place, deletion), ReadLevel.LINEARIZABLE).thenApply(TxnResult::revision);
@@ -147,8 +156,8 @@ public final class WaitQueue {
     }
 
     /**
-     * Builds a range for the oldest or newest key of the queue. A nonzero {@code createdMax} is the highest create
-     * revision to consider.
+     * Builds a range request for the oldest or newest key of the wait queue. A nonzero {@code createdMax} is the
+     * highest create revision to consider.
      */
     private Op.Range byAge(Op.SortOrder order, long revision, long createdMax) {
         return new Op.Range(

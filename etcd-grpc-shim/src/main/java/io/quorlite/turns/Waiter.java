@@ -15,25 +15,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participant's non-blocking wait to become first in a {@link WaitQueue}. A watch reports the deletion of the
- * predecessor's key or of the participant's own key, and a read of the queue then decides. All state is confined to one
- * serial executor, on which the methods must be called unless they state otherwise.
+ * One client's non-blocking wait to acquire a lock or win an election, that is, to become first in a {@link WaitQueue}.
+ * The waiter watches its own key and the key ahead of it, and reads the queue again when either is deleted. All state
+ * is confined to one serial executor, on which the methods must be called unless they state otherwise.
  */
 public final class Waiter {
     private final StoreClient store;
     private final WaitQueue line;
     private final Executor executor;
     private final CompletableFuture<Acquired> acquired = new CompletableFuture<>();
-    private @Nullable QueueEntry toLeave; // deleted on cancel, unless success was already reported
+    // the entry to delete on cancel; null once success has been reported to the client
+    private @Nullable QueueEntry toLeave;
     private boolean leaving; // once set, the wait can no longer succeed
     private @Nullable NextChange awaited;
     private @Nullable Throwable cancelReason;
 
     /**
-     * The result of becoming first in the queue.
+     * The result of acquiring a lock or winning an election.
      *
-     * @param arrived the store's revision when the participant joined
-     * @param revision a revision at which the participant is first
+     * @param place the client's entry in the wait queue
+     * @param arrived the store's revision when the client joined the queue
+     * @param revision a revision at which the client is first in the queue
      */
     public record Acquired(QueueEntry place, long arrived, long revision) {}
 
@@ -44,7 +46,8 @@ public final class Waiter {
     }
 
     /**
-     * Joins the queue and starts waiting. If the lease already has a key in the queue, that key keeps its position.
+     * Joins the wait queue of a lock or election and starts waiting. If the lease already has a key in the queue, that
+     * key keeps its position.
      *
      * @param lease the lease to attach the key to, or 0 to grant a new lease
      * @param says the key's value; null leaves an existing value unchanged and gives a new key an empty value
@@ -57,16 +60,16 @@ public final class Waiter {
     }
 
     /**
-     * Returns a future that completes when the participant is first. It fails with
-     * {@link DatastoreException.Kind#KEY_NOT_FOUND} if the participant's key is deleted before then.
+     * Returns a future that completes when the client holds the lock or has won the election. It fails with
+     * {@link DatastoreException.Kind#KEY_NOT_FOUND} if the client's key in the wait queue is deleted before then.
      */
     public CompletableFuture<Acquired> acquired() {
         return acquired;
     }
 
     /**
-     * Records that success is being reported to the client, after which only the client releases the lock. Returns
-     * false if the wait has been cancelled meanwhile.
+     * Records that the client is being notified that it holds the lock, so that a later {@link #cancel} no longer
+     * releases the lock. Returns false if the wait has already been cancelled.
      */
     public boolean markReported() {
         toLeave = null;
@@ -74,8 +77,9 @@ public final class Waiter {
     }
 
     /**
-     * Cancels the wait: unless {@link #markReported} was called, leaves the queue and then fails with {@code reason}. May be
-     * called from any thread.
+     * Cancels the wait for the lock or election: deletes the client's key from the wait queue, and then fails
+     * {@link #acquired()} with {@code reason}. Has no effect after {@link #markReported}. May be called from any
+     * thread.
      */
     public void cancel(Throwable reason) {
         executor.execute(() -> {
@@ -93,7 +97,7 @@ public final class Waiter {
         }
         QueueEntry place = arrival.place();
         if (arrival.isNew() || !arrival.isFirst()) {
-            toLeave = place; // otherwise it held the lock before this call, and cancelling must not release it
+            toLeave = place; // not set if the client already held the lock, which cancelling must not release
         }
         if (cancelReason != null && toLeave == null) {
             acquired.completeExceptionally(cancelReason);
@@ -124,8 +128,8 @@ public final class Waiter {
     }
 
     /**
-     * Reads the queue to see whether any predecessor remains. A predecessor's deletion alone does not show that the
-     * participant is first.
+     * Reads the wait queue, and either acquires the lock or waits for the key that is now ahead of the client's. The
+     * deletion of one key ahead does not prove that the client is first, because older keys may remain.
      */
     private void checkQueue(Arrival arrival) {
         var unused = line.readPredecessor(arrival.place())
@@ -164,7 +168,10 @@ public final class Waiter {
         }
     }
 
-    /** Leaves the queue and only then reports the failure, so that the client can rejoin immediately. */
+    /**
+     * Deletes the client's key from the wait queue and only then reports the failure, so that the client can rejoin the
+     * queue immediately.
+     */
     private void fail(QueueEntry place, @Nullable Throwable failure) {
         if (leaving) {
             return;

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call to the host and the retrieval of its response. The call is delivered at most once, but its result may be
- * polled repeatedly. Not thread-safe. An interrupt sends a cancellation, and the thread keeps waiting for the response.
+ * The client side of one remote SQL call: sends the call to the server ({@link SessionHost}) and collects the response.
+ * The call is delivered at most once, but the client may poll for the response repeatedly. If the waiting thread is
+ * interrupted, it sends a cancellation and keeps waiting for the response. Not thread-safe.
  */
 final class Exchange {
     private static final long PAUSE_MILLIS = 50;
@@ -28,7 +29,7 @@ final class Exchange {
     private boolean interrupted;
 
     /**
-     * Prepares one call.
+     * Prepares one remote SQL call without sending it.
      *
      * @param timeoutMillis how long to wait for the response; 0 for no limit
      */
@@ -41,11 +42,11 @@ final class Exchange {
     }
 
     /**
-     * Sends {@code call} and returns its response. Returns null if the host does not know the session, in which case
-     * the call had no effect.
+     * Sends {@code call} to the server and returns the complete response. Returns null if the server does not know the
+     * session, in which case the call had no effect.
      *
      * @throws SqlTransportException if the response cannot be obtained
-     * @throws SessionException if the host rejected the call without running it
+     * @throws SessionException if the server rejected the call without running it
      * @throws MalformedMessageException if a reply is malformed
      */
     byte @Nullable [] run(byte[] call) throws SqlTransportException, SessionException {
@@ -73,7 +74,10 @@ final class Exchange {
         }
     }
 
-    /** Sends a message and waits for its reply. Returns null if either was lost and the caller should retry. */
+    /**
+     * Sends a message to the server and waits for the reply. Returns null if the message or the reply was lost and the
+     * caller should retry.
+     */
     private @Nullable Reply reply(byte[] message) throws SqlTransportException {
         try {
             Reply reply = Reply.decode(await(transport.send(message)));
@@ -94,7 +98,10 @@ final class Exchange {
         }
     }
 
-    /** Processes a reply, and returns whether the response is now complete. */
+    /**
+     * Processes one reply from the server, which may carry a chunk of the call's response. Returns whether all chunks
+     * of the response have now been received.
+     */
     private boolean isLast(Reply reply) throws SqlTransportException, SessionException {
         SessionException refusal = reply.refusal();
         if (refusal != null && !mayHaveArrived) {

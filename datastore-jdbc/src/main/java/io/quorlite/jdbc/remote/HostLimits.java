@@ -3,22 +3,25 @@ package io.quorlite.jdbc.remote;
 import java.time.Duration;
 
 /**
- * The limits for all clients of a {@link SessionHost} together.
+ * The limits of a {@link SessionHost}, the server for remote SQL sessions. They apply to all its clients together.
  *
  * @param sessionsMax the maximum number of open sessions; a call that would open another is rejected
- * @param bytesMax the memory for running calls and undelivered responses; above it, new statements are rejected, but
- *     commits, rollbacks and fetches are accepted
+ * @param bytesMax the memory for running calls and undelivered responses; above this limit, new statements are
+ *     rejected, but commits, rollbacks and fetches are accepted
  * @param idle the time without messages after which a session is closed and its transaction rolled back
  */
 public record HostLimits(int sessionsMax, long bytesMax, Duration idle) {
     private static final int SESSIONS_MAX = 1_000;
 
-    /** The heap budgeted for each session, which may occupy a thread while it runs a call. */
+    /**
+     * The heap budgeted for each remote SQL session. The maximum heap divided by this value gives the session limit,
+     * because each session may occupy a thread while it runs a call.
+     */
     private static final int SESSION_BYTES = 512 << 10;
 
     private static final int SESSIONS_MIN = 32;
 
-    /** Returns limits derived from this JVM's maximum heap, of which messages may use an eighth. */
+    /** Returns limits derived from this JVM's maximum heap. Requests and responses may use an eighth of the heap. */
     public static HostLimits ofThisProcess() {
         long heap = Runtime.getRuntime().maxMemory();
         long sessions = Math.max(SESSIONS_MIN, Math.min(SESSIONS_MAX, heap / SESSION_BYTES));

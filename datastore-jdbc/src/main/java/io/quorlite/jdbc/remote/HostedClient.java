@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of one client of a {@link SessionHost}, by session id. Thread-safe and non-blocking. */
+/**
+ * The server-side state of one remote SQL client: its sessions on a {@link SessionHost}, by session id. Thread-safe and
+ * non-blocking.
+ */
 public final class HostedClient implements AutoCloseable {
     /** The number of closed session ids that are remembered, so that a delayed message does not reopen its session. */
     private static final int CLOSED_IDS_MAX = 1_000;
@@ -33,8 +36,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /**
-     * Handles a message and returns the reply. The future never fails, and completes on a thread that must not be
-     * blocked.
+     * Handles an encoded request from the client and returns the encoded reply. The future never fails,
+     * and completes on a thread that must not be blocked.
      */
     public CompletableFuture<byte[]> handle(byte[] message) {
         try {
@@ -69,8 +72,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /**
-     * Reserves memory for a part of a message that is still arriving. Returns false if the host's memory limit is
-     * reached.
+     * Reserves memory for one chunk of a large request whose other chunks are still arriving. Returns false if the
+     * server's memory limit for SQL requests and responses is reached.
      */
     public boolean tryReserve(int bytes) {
         if (host.isFull()) {
@@ -105,8 +108,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /**
-     * Returns the session for a first call, creating it if necessary. Returns null if the call arrived after its
-     * session was closed.
+     * Returns the session that a request with call number 1 opens, creating the session if necessary. Returns null if
+     * the request was delayed and its session is already closed.
      */
     private @Nullable HostedSession open(RemoteRequest ask) throws SessionException {
         HostedSession known = find(ask.session());
@@ -118,7 +121,7 @@ public final class HostedClient implements AutoCloseable {
         host.opening();
         HostedSession session = new HostedSession(host, ask.database(), ask.create());
         sessions.put(ask.session(), session);
-        if (closed) { // closed concurrently
+        if (closed) { // this client was closed concurrently, so close the new session too
             close();
         }
         return session;

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server side of one remote session. It runs one call at a time. A response is kept until the next call or, if it
- * is large, until it has been sent. Thread-safe; only {@link #run} blocks.
+ * The server side of one remote SQL session, which runs one call at a time. A call's response is kept until the next
+ * call, so that the client can request it again; a large response is kept only until it has been sent. Thread-safe;
+ * only {@link #run} blocks.
  */
 final class HostedSession {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
@@ -27,8 +28,8 @@ final class HostedSession {
     private static final int KEPT_BYTES_MAX = 4 << 10;
 
     /**
-     * The interval at which a cancellation is repeated, because SQLite ignores an interrupt that arrives before the
-     * statement starts.
+     * The interval at which the cancellation of a running call is repeated, because SQLite ignores an interrupt that
+     * arrives before the statement starts.
      */
     private static final long CANCEL_AGAIN_MILLIS = 10;
 
@@ -50,7 +51,7 @@ final class HostedSession {
     private @Nullable CompletableFuture<byte[]> response; // the response to the last call
     private long heldBytes;
     private boolean cancelling;
-    private long cancelled; // a call that was cancelled before it arrived
+    private long cancelled; // the number of a call whose cancellation arrived before the call itself
     private final List<Long> cursorsToClose = new ArrayList<>();
     private boolean closed;
     private long usedNanos;
@@ -62,7 +63,10 @@ final class HostedSession {
         this.usedNanos = host.nanos();
     }
 
-    /** Starts a call unless it is a duplicate, and returns the reply to it. */
+    /**
+     * Starts a call from the client, unless its call number was already seen. Returns the reply: the first chunk of the
+     * response, or {@code RUNNING} if the call outlasts the client's wait time.
+     */
     CompletableFuture<byte[]> call(RemoteRequest ask, int bytes) throws SessionException {
         synchronized (this) {
             if (closed) {
@@ -75,7 +79,7 @@ final class HostedSession {
         return more(ask.number(), 0, ask.waitMillis());
     }
 
-    /** Starts a call on a session thread. The caller must hold this object's lock. */
+    /** Starts a call on one of the server's {@code sql-session} threads. The caller must hold this object's lock. */
     private void begin(RemoteRequest ask, int bytes) throws SessionException {
         if (running) {
             throw new SessionException(Condition.OTHER, "the session is still running the previous request");
@@ -102,14 +106,19 @@ final class HostedSession {
     }
 
     /**
-     * Sets the memory charged to the host for the last call or its response. The caller must hold this object's lock.
+     * Sets how many bytes this session counts against the server's memory limit, for its last call or that call's
+     * response. The caller must hold this object's lock.
      */
     private void hold(long bytes) {
         host.hold(bytes - heldBytes);
         heldBytes = bytes;
     }
 
-    /** Returns the reply for a client that has received the first {@code have} bytes of a call's response. */
+    /**
+     * Handles a client's poll for the response to call {@code number}. Returns the chunk that starts at byte offset
+     * {@code have}, or {@code RUNNING} if the call does not finish within {@code waitMillis}. Reports
+     * {@code NEVER_CAME} for a call that has not arrived, and {@code GONE} for a response that is no longer stored.
+     */
     synchronized CompletableFuture<byte[]> more(long number, int have, int waitMillis) {
         usedNanos = host.nanos();
         if (number > last) {
@@ -235,8 +244,8 @@ final class HostedSession {
     }
 
     /**
-     * Closes a cursor promptly, since the client's next call may be far off. Does nothing while a call is running,
-     * because the next call repeats the request.
+     * Closes a cursor in the background, so that its resources are not held until the client's next call. Does nothing
+     * while a call is running, which is safe because the client's next call lists the cursor to close again.
      */
     synchronized void discard(long cursor) {
         if (running || closed || cursorsToClose.size() >= CURSORS_TO_CLOSE_MAX) {
@@ -281,7 +290,7 @@ final class HostedSession {
         try {
             host.threads().execute(() -> cancelUntilOver(number));
         } catch (RejectedExecutionException e) {
-            // the host is closing, which ends all calls
+            // The SessionHost is closing, which ends all calls anyway.
         }
     }
 
@@ -296,8 +305,8 @@ final class HostedSession {
     }
 
     /**
-     * Cancels the call if it is still running, and returns whether it is. The lock ensures that a later call is not hit
-     * instead.
+     * Cancels call {@code number} if it is still running, and returns whether it is still running. The method is
+     * synchronized so that it cannot cancel a later call by mistake.
      */
     private synchronized boolean cancelIfRunning(long number) {
         Session open = session;
@@ -308,14 +317,16 @@ final class HostedSession {
     }
 
     /**
-     * Returns whether the client has sent nothing since {@code nanos}. A client with a running call keeps polling, and
-     * so is not idle.
+     * Returns whether the client has sent nothing since the time {@code nanos}. A client with a running call keeps
+     * polling, and so is not idle.
      */
     synchronized boolean isIdleSince(long nanos) {
         return usedNanos - nanos < 0;
     }
 
-    /** Cancels the running call and rolls back the open transaction. */
+    /**
+     * Closes the session: cancels the running call, unless that call is a commit, and rolls back the open transaction.
+     */
     void close() {
         boolean runs;
         synchronized (this) {

@@ -7,8 +7,9 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SqlText;
 
 /**
- * Tracks whether the host still knows a session's {@code last_insert_rowid()} and {@code changes()}. A session that had
- * to be reopened loses both, and they would silently return 0. Not thread-safe.
+ * Tracks, on the client, whether the server still has the values of {@code last_insert_rowid()} and {@code changes()}
+ * for a remote session. A reopened session loses both values, and the functions would silently return 0. Not
+ * thread-safe.
  */
 final class LastWriteTracker {
     private boolean inserted;
@@ -16,7 +17,10 @@ final class LastWriteTracker {
     private boolean rowidForgotten;
     private boolean changesForgotten;
 
-    /** Records that the session was reopened on the host. */
+    /**
+     * Records that the session was reopened on the server, which loses the values of {@code last_insert_rowid()} and
+     * {@code changes()} from earlier writes.
+     */
     void forget() {
         rowidForgotten |= inserted;
         changesForgotten |= changed;
@@ -25,9 +29,10 @@ final class LastWriteTracker {
     }
 
     /**
-     * Checks that a request does not depend on lost values.
+     * Checks that a request does not read a {@code last_insert_rowid()} or {@code changes()} value that was lost when
+     * the session was reopened.
      *
-     * @throws SessionException if it calls a function whose value was lost
+     * @throws SessionException if the request reads such a value
      */
     void require(Request request) throws SessionException {
         if (!rowidForgotten && !changesForgotten) {
@@ -48,7 +53,10 @@ final class LastWriteTracker {
         }
     }
 
-    /** Records a request that has run, or may have run. */
+    /**
+     * Records whether a request that has run, or may have run, contains writes that set {@code last_insert_rowid()} or
+     * {@code changes()}.
+     */
     void ran(Request request) {
         for (SqlText text : SqlText.split(request.sql())) {
             inserted |= text.inserts();
@@ -56,7 +64,10 @@ final class LastWriteTracker {
         }
     }
 
-    /** Records a successful request, whose writes set the values again. */
+    /**
+     * Records that a request succeeded. Its writes give {@code last_insert_rowid()} and {@code changes()} new values,
+     * so the session may read them again.
+     */
     void done(Request request, Results results) {
         rowidForgotten = rowidForgotten && !results.haveInserted(request.sql());
         changesForgotten =

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.remote;
 
-/** Thrown if a message cannot be decoded. */
+/** Thrown if a message of the remote SQL protocol cannot be decoded. */
 final class MalformedMessageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

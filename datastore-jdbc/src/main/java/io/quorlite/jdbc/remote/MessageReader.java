@@ -65,7 +65,10 @@ final class MessageReader {
         return (int) value;
     }
 
-    /** Reads an element count, and checks that it does not exceed the number of remaining bytes. */
+    /**
+     * Reads the length of a list, string or blob. Each element takes at least one byte, so a length above the number of
+     * remaining bytes is rejected as malformed.
+     */
     int count() {
         int count = integer();
         require(count);

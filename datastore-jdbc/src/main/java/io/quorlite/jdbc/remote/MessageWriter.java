@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of a message in sequence. Not thread-safe. */
+/** Writes the fields of a remote SQL protocol message into a growing byte array. Not thread-safe. */
 final class MessageWriter {
     static final int NULL = 0;
     static final int INTEGER = 1;

@@ -1,13 +1,14 @@
 package io.quorlite.jdbc.remote;
 
 /**
- * A request from the client to the session host, and its wire format.
+ * A message from a remote SQL client to the server ({@link SessionHost}), and its wire format. It starts a call, polls
+ * for or cancels a call, or closes a cursor or the session.
  *
  * @param session the session id, which the client chooses at random
  * @param number the number of the call that this request makes or refers to, starting at 1
- * @param waitMillis how long the host may wait before it must reply
+ * @param waitMillis how long the server may wait before it must reply
  * @param create whether to create the database if it does not exist
- * @param database the database name in the first call; otherwise empty
+ * @param database the database name in a session's first call; otherwise empty
  * @param have the number of response bytes that the client has already received
  * @param call the reader of the call's body, for {@link Kind#CALL}
  */
@@ -23,7 +24,7 @@ record RemoteRequest(
     private static final int FORMAT = 1;
     private static final int CREATE = 1;
 
-    /** An upper bound for the size of the header before a call's body. */
+    /** An upper bound for the size of a request's header: the fields that precede the encoded {@link SessionCall}. */
     static final int HEADER_BYTES = 1 << 10;
 
     enum Kind {
@@ -32,8 +33,8 @@ record RemoteRequest(
         CANCEL,
         CLOSE,
         /**
-         * Closes a cursor, whose id is sent in place of the call number. The next call repeats it, in case this request
-         * is lost.
+         * A request to close a cursor, whose id is sent in place of the call number. The client lists the cursor again
+         * in its next call, in case this request is lost.
          */
         DISCARD
     }

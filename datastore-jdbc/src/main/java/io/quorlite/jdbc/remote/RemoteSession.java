@@ -25,20 +25,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of a session that runs on a {@link SessionHost}. A call that may have arrived is never resent. If its
- * response is lost and it may have committed, the outcome is reported as unknown; otherwise it is reported as a
- * conflict, which is safe to retry. If the host drops the session outside a transaction, it is reopened automatically.
+ * The client side of an SQL session that runs on a server ({@link SessionHost}). A call that may have reached the
+ * server is never resent. If a call's response is lost and the call may have committed, the outcome is reported as
+ * unknown; otherwise the loss is reported as a conflict, which is safe to retry. If the server drops the session
+ * outside a transaction, the client reopens the session automatically.
  *
- * <p>If the transport has ended permanently, a retry cannot succeed. The session then closes itself and reports
+ * <p>If the transport has closed permanently, a retry cannot succeed. The session then closes itself and reports
  * {@link Condition#UNREACHABLE} instead of a conflict.
  */
 public final class RemoteSession implements Session {
-    /** A call in flight. */
+    /** The session id and call number of the call in flight, which are needed to cancel it. */
     private record Running(long session, long number) {}
 
     /**
-     * The time added to the network timeout for a statement with its own timeout, so that the host's timeout error can
-     * arrive first.
+     * The time added to the network timeout for a statement that has its own timeout, so that the server's timeout
+     * error can arrive before the network timeout closes the session.
      */
     private static final int TIMEOUT_GRACE_MILLIS = 1_000;
 
@@ -49,7 +50,10 @@ public final class RemoteSession implements Session {
     private final LastWriteTracker memory = new LastWriteTracker();
     private volatile long id = newId();
     private long calls;
-    /** The offset added to the host's cursor ids, which restart whenever the session is reopened. */
+    /**
+     * The offset added to the server's cursor ids to keep them unique on the client, because the server's ids restart
+     * whenever the session is reopened.
+     */
     private long cursorOffset;
 
     private long lastCursor;
@@ -57,12 +61,15 @@ public final class RemoteSession implements Session {
     private @Nullable Transaction pendingBegin;
     /** Whether the open transaction may have written. */
     private boolean changed;
-    /** Whether the open transaction was started by {@link #begin}. */
+    /**
+     * Whether the open transaction was started by {@link #begin}, rather than by an SQL statement such as
+     * {@code SAVEPOINT}.
+     */
     private boolean begunExplicitly;
 
     /**
-     * Whether the session may have moved to another host, which may not yet have applied what the session wrote or
-     * read.
+     * Whether the session may have been reopened on another member, which may not yet have applied the writes that the
+     * session has made or seen.
      */
     private boolean hostMayHaveChanged;
 
@@ -73,7 +80,7 @@ public final class RemoteSession implements Session {
     private volatile boolean gaveUp;
 
     /**
-     * Creates a session without contacting the host.
+     * Creates a session without contacting the server.
      *
      * @param transport the transport, which is closed with the session
      * @param create whether to create the database if it does not exist
@@ -89,9 +96,10 @@ public final class RemoteSession implements Session {
     }
 
     /**
-     * Runs a call and decodes its response with {@code given}.
+     * Runs one operation on the server, and returns its decoded result.
      *
      * @param timeoutMillis how long to wait for the response; 0 for no limit
+     * @param given decodes the result from a successful response
      */
     private <T> T call(Step step, int timeoutMillis, Function<MessageReader, T> given) throws SessionException {
         if (closed) {
@@ -171,7 +179,8 @@ public final class RemoteSession implements Session {
             if (answer != null) {
                 return new MessageReader(answer);
             }
-            // The host dropped the session, or is a different member. The call had no effect.
+            // The server does not know the session: it has dropped the session, or is a different member. The call had
+            // no effect.
             if (number == 1 || inTransaction && pendingBegin == null) {
                 throw new SqlTransportException(false, "the server closed the session");
             }
@@ -215,8 +224,9 @@ public final class RemoteSession implements Session {
     }
 
     /**
-     * Returns the host's number of a cursor, or {@link Page#END} if the cursor belongs to an earlier session. A follower
-     * gives negative numbers to the cursors that it has open on the leader.
+     * Converts a client-side cursor id to the server's id for that cursor. Returns {@link Page#END} if the cursor was
+     * opened before the session was reopened. The sign is preserved, because a follower uses negative ids for the
+     * cursors that it has open on the leader.
      */
     private long atHost(long cursor) {
         return Math.abs(cursor) <= cursorOffset ? Page.END : cursor - Long.signum(cursor) * cursorOffset;
@@ -235,7 +245,7 @@ public final class RemoteSession implements Session {
                         || step instanceof Execute execute
                                 && RequestEffects.mayCommit(execute.request(), open, begunExplicitly));
         var unused =
-                transport.send(RemoteRequest.close(id)); // lets the host roll back now instead of at its idle timeout
+                transport.send(RemoteRequest.close(id)); // lets the server roll back now instead of at its idle timeout
         remember(step);
         reopen();
         clearTransaction();
@@ -258,7 +268,8 @@ public final class RemoteSession implements Session {
         if (lost.is(Condition.OUTCOME_UNKNOWN)) {
             return lost;
         }
-        // The statement of a result may have been committed before a later page of the result is lost.
+        // A failed fetch must not claim that nothing was committed: the statement that produced the rows may have
+        // committed already.
         String outcome = step instanceof Fetch ? "" : ", and nothing was committed";
         return new SessionException(
                 Condition.UNREACHABLE, failure.getMessage() + "; the connection is closed" + outcome);
@@ -303,8 +314,8 @@ public final class RemoteSession implements Session {
     }
 
     /**
-     * Closes a cursor. The host is notified at once, because the cursor holds resources that others need, and again
-     * with the next call, in case the message is lost.
+     * Closes a cursor. The server is notified at once, because the cursor holds resources that other sessions need, and
+     * again with the next call, in case the first notification is lost.
      */
     @Override
     public void discard(long cursor) {
@@ -315,7 +326,7 @@ public final class RemoteSession implements Session {
         }
     }
 
-    /** Begins a transaction lazily: the host is notified with the next call. */
+    /** Begins a transaction lazily: the {@code BEGIN} is sent to the server with the next call. */
     @Override
     public void begin(Transaction transaction) throws SessionException {
         if (closed) {

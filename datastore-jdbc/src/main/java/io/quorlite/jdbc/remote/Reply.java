@@ -4,26 +4,37 @@ import io.quorlite.jdbc.session.SessionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reply from the session host, and its wire format.
+ * The server's reply to one {@link RemoteRequest}, and its wire format. A reply carries either a chunk of a call's
+ * response or a status.
  *
- * @param length the size of the whole response
+ * @param length the size in bytes of the complete response
  * @param part a chunk of the response, starting at the requested offset; empty unless the kind is {@code ANSWER}
+ * @param refusal the reason for a {@code REFUSED} reply; otherwise null
  */
 record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refusal) {
-    /** The chunk size of large responses, which lets other messages pass between the chunks. */
+    /**
+     * The maximum number of response bytes in one reply. A larger response is sent in chunks, so that it does not block
+     * other messages on the connection.
+     */
     static final int PART_BYTES = 512 << 10;
 
     enum Kind {
         ANSWER,
-        /** The call is still running; the client should poll again. */
+        /** The server is still running the client's call; the client should poll again. */
         RUNNING,
-        /** The session id is unknown or the session has ended. The message had no effect. */
+        /** The server does not know the request's session id, or the session has ended. The request had no effect. */
         NO_SESSION,
-        /** The call had not arrived when the client polled for it, and will never be run. */
+        /**
+         * The client polled for a call that the server had not received. The server will not run that call if it
+         * arrives later.
+         */
         NEVER_CAME,
-        /** The response was already sent, and is no longer stored. */
+        /**
+         * The server no longer stores the response that the client polled for, because it has already sent that
+         * response.
+         */
         GONE,
-        /** The call was rejected without being run. */
+        /** The server rejected the client's call without running it. */
         REFUSED
     }
 

@@ -6,19 +6,26 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import java.util.List;
 
-/** Conservative analysis of what a request may have done, for use when its response is lost. Stateless. */
+/**
+ * Conservative analysis of what an SQL request may have done on the server, for use when its response is lost.
+ * Stateless.
+ */
 final class RequestEffects {
     private RequestEffects() {}
 
-    /** Returns whether the request may write, judging by its keywords. There are no false negatives. */
+    /**
+     * Returns whether the request's SQL may write, judging by its keywords. Never returns false for a request that
+     * writes.
+     */
     static boolean mayChange(Request request) {
         return !SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
     }
 
     /**
-     * Returns whether a response to this request proves that the host has applied all previously acknowledged writes.
+     * Returns whether a response to this request proves that the serving member has applied all previously acknowledged
+     * writes. That holds for a request that only reads, unless its transaction is immediate or allows stale reads.
      *
-     * @param transaction the transaction of which this is the first request
+     * @param transaction the settings of the transaction that this request starts
      */
     static boolean provesUpToDate(Request request, Transaction transaction) {
         List<SqlText> texts = SqlText.split(request.sql());
@@ -29,18 +36,18 @@ final class RequestEffects {
     }
 
     /**
-     * Returns whether the request may commit changes without a later commit call. There are no false negatives.
+     * Returns whether executing the request may commit changes by itself, for example in auto-commit mode or with a
+     * {@code COMMIT} statement. Never returns false for a request that commits.
      *
-     * @param begun whether the open transaction is known to have started with {@code BEGIN}; one that started with a
-     *     savepoint commits when that savepoint is released
+     * @param begun whether the open transaction is known to have started with {@code BEGIN}; a transaction that started
+     *     with a savepoint commits when that savepoint is released
      */
     static boolean mayCommit(Request request, boolean inTransaction, boolean begun) {
         List<SqlText> texts = SqlText.split(request.sql());
         boolean open = inTransaction;
         boolean outlivesSavepoints = begun;
-        for (int round = 0;
-                round < Math.min(2, request.parameters().size());
-                round++) { // a second parameter set starts in the state that the first leaves
+        // Check a batch twice: its second execution starts in the transaction state that the first leaves.
+        for (int round = 0; round < Math.min(2, request.parameters().size()); round++) {
             for (SqlText text : texts) {
                 switch (text.verb()) {
                     case "BEGIN" -> {

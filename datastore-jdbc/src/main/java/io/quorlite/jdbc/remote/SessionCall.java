@@ -8,10 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on a remote session, and its wire format.
+ * One call on a remote SQL session, and its wire format.
  *
- * @param discarded the cursors to close first
- * @param begin the transaction to begin before the step; null if there is none
+ * @param discarded the ids of the cursors to close first
+ * @param begin the transaction to begin before {@code step}; null if there is none
+ * @param step the operation to perform, such as an execution, a fetch or a commit
  */
 record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step) {
     private static final int EXECUTE = 1;
@@ -21,14 +22,20 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
     private static final int ROLLBACK = 5;
     private static final int PROBE = 6;
 
-    /** The maximum number of parameter sets in a call, which is also the statement limit of a transaction. */
+    /**
+     * The maximum number of parameter sets (batch entries) in one call. It equals the maximum number of statements in a
+     * transaction.
+     */
     static final int SETS_MAX = 100_000;
 
     private static final int IMMEDIATE = 1;
     private static final int READ_ONLY = 2;
     private static final int WITHOUT_KEYS = 1 << 2;
 
-    /** The operation that a call performs. */
+    /**
+     * The operation that a call on a remote SQL session performs: execute, describe, fetch, commit, roll back or check
+     * liveness.
+     */
     sealed interface Step {}
 
     record Execute(Request request) implements Step {}
@@ -41,7 +48,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
 
     record Rollback() implements Step {}
 
-    /** A check that the database responds. */
+    /** A liveness check for {@code Connection.isValid()}: tests whether the database responds within the timeout. */
     record Probe(int timeoutMillis) implements Step {}
 
     /**
@@ -105,7 +112,10 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         out.octet(request.rowids() ? 1 : 0);
     }
 
-    /** Returns whether the next call executes SQL, and so may need much memory. Does not consume any input. */
+    /**
+     * Returns whether the encoded call in the reader executes SQL, and so may need much memory. Does not consume any
+     * input.
+     */
     static boolean isExecute(MessageReader in) {
         return in.peek() == EXECUTE;
     }
@@ -152,7 +162,8 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         String sql = in.text();
         List<@Nullable Object[]> sets = new ArrayList<>();
         int count = in.count();
-        if (count > SETS_MAX) { // an empty set takes far more heap than message bytes
+        if (count > SETS_MAX) {
+            // limit the count, because an empty parameter set takes far more bytes in the heap than in the message
             throw new MalformedMessageException(
                     "the request has " + count + " parameter sets, and the limit is " + SETS_MAX);
         }

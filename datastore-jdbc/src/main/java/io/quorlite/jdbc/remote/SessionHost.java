@@ -14,26 +14,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The server for remote clients' sessions. Calls run on its own threads, which are started on demand and exit when
- * idle. Thread-safe.
+ * The server that runs the SQL sessions of remote clients. Calls run on the server's own threads, which are started on
+ * demand and exit when idle. Thread-safe.
  */
 public final class SessionHost implements AutoCloseable {
     private static final long THREAD_IDLE_SECONDS = 10;
     private static final long CLOSE_SECONDS_MAX = 1;
 
     /**
-     * One thread each for a call, its cancellation and closing cursors, so that none of them can wait for a thread that
-     * another one holds.
+     * The threads that one session can occupy at once: one runs a call, one cancels the call, and one closes cursors.
+     * The pool allows for all three, so that none of these tasks waits for another's thread.
      */
     private static final int THREADS_PER_SESSION = 3;
 
     /**
-     * Spare threads for those that have responded but are not back in the pool yet, so that a quick next call is not
-     * rejected.
+     * Extra pool capacity for threads that have sent their response but are not idle yet. Without it, a client's
+     * immediate next call could find the pool exhausted and be rejected.
      */
     private static final int THREADS_RETURNING = 64;
 
-    /** The lookup of databases for new sessions. */
+    /** Finds an SQL database by name when a remote client opens a session. */
     public interface Databases {
         /**
          * Returns the database with this name. May block.
@@ -69,7 +69,10 @@ public final class SessionHost implements AutoCloseable {
                 LargeStack.threads("sql-session"));
     }
 
-    /** Registers a new client, whose sessions are closed together. */
+    /**
+     * Registers a new remote client, and returns the object that handles its messages. Closing that object closes all
+     * the client's sessions.
+     */
     public HostedClient connect() {
         HostedClient client = new HostedClient(this);
         clients.add(client);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The wire format of a session's responses. */
+/** The wire format of the responses to remote SQL calls: results, row pages, statement descriptions and errors. */
 final class SessionResponse {
     static final int IN_TRANSACTION = 1;
     static final int FAILED = 2;

@@ -3,11 +3,14 @@ package io.quorlite.jdbc.remote;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The transport to a {@link SessionHost}. It delivers each message at most once and returns the reply. Thread-safe and
- * non-blocking.
+ * The client's transport to a {@link SessionHost}, the server for remote SQL sessions. It delivers each message at most
+ * once and returns the reply. Thread-safe and non-blocking.
  */
 public interface SqlTransport extends AutoCloseable {
-    /** Sends a message. The future completes with the host's reply, or fails with a {@link SqlTransportException}. */
+    /**
+     * Sends a message to the server. The future completes with the server's reply, or fails with a
+     * {@link SqlTransportException}.
+     */
     CompletableFuture<byte[]> send(byte[] message);
 
     /**
@@ -16,13 +19,13 @@ public interface SqlTransport extends AutoCloseable {
      */
     int retryMillis();
 
-    /** Returns how long the host may delay a reply before it reports that the call is still running. */
+    /** Returns how long the server may wait for a call to finish before it replies that the call is still running. */
     int waitMillis();
 
-    /** Returns the maximum message size. */
+    /** Returns the maximum size in bytes of a message that this transport can send. */
     int messageBytesMax();
 
-    /** Returns whether the transport has ended permanently, so that no further message can reach a host. */
+    /** Returns whether the transport has closed permanently, so that no further message can reach a server. */
     default boolean isClosed() {
         return false;
     }

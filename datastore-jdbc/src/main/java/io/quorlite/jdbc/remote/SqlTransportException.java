@@ -1,15 +1,15 @@
 package io.quorlite.jdbc.remote;
 
-/** Signals that a message got no reply. Has no stack trace. */
+/** Signals that a message sent over a {@link SqlTransport} got no reply. Has no stack trace. */
 public final class SqlTransportException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final boolean mayHaveArrived;
 
     /**
-     * Creates the exception.
+     * Creates the exception for a message that got no reply.
      *
-     * @param mayHaveArrived false only if it is certain that the host has not received the message and never will
+     * @param mayHaveArrived false only if it is certain that the server has not received the message and never will
      */
     public SqlTransportException(boolean mayHaveArrived, String message) {
         super(message, null, false, false);

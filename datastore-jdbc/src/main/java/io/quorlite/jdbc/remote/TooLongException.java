@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.remote;
 
-/** Thrown if a message would exceed its maximum size. */
+/** Thrown if a message of the remote SQL protocol would exceed its maximum size while it is encoded. */
 final class TooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,15 +6,18 @@ public enum Condition {
     FOREIGN_KEY("23503", 19),
     NOT_NULL("23502", 19),
     CHECK("23514", 19),
-    /** Any other constraint violation, or an error raised by a trigger. */
+    /** A constraint violation other than unique, foreign key, not-null or check, or an error raised by a trigger. */
     CONSTRAINT("23000", 19),
 
     /**
-     * The transaction conflicted with another, the leader changed, or the database is busy. It was rolled back and is
-     * safe to retry.
+     * The transaction conflicted with another transaction, the leader changed, or the database is busy. The transaction
+     * was rolled back and is safe to retry.
      */
     CONFLICT("40001", 5),
-    /** The call was sent, and may or may not have taken effect. It must never be treated as a definite failure. */
+    /**
+     * A statement or commit was sent, and may or may not have taken effect. The application must never treat this
+     * condition as a definite failure.
+     */
     OUTCOME_UNKNOWN("08007", 0),
     /** No member of the cluster could be reached or responded in time. Nothing was committed. */
     UNREACHABLE("08001", 0),
@@ -36,9 +39,9 @@ public enum Condition {
     /** A statement, value or transaction exceeds a size limit. */
     TOO_LARGE("54000", 18),
     /**
-     * A replicated database does not support the operation; the message suggests an alternative. The SQLState is in the
-     * class "feature not supported", but is not the usual {@code 0A000}. For that state HikariCP closes the connection,
-     * although the transaction could continue.
+     * A replicated database does not support the operation; the error message suggests an alternative. The SQLState is
+     * in the class "feature not supported", but avoids the usual {@code 0A000}, because HikariCP closes the connection
+     * on that state even though the transaction could continue.
      */
     REFUSED("0A500", 1),
     NOT_ALLOWED("42501", 23),

@@ -27,7 +27,8 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     }
 
     /**
-     * Parses a URL. Error messages never quote it, because any part of a malformed URL may belong to a password.
+     * Parses a JDBC URL. Error messages never quote the URL, because any part of a malformed URL may belong to a
+     * password.
      *
      * @param more options that override those in the URL
      * @throws IllegalArgumentException if the URL is malformed
@@ -83,7 +84,8 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     private static String decode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) { // not chained: its message quotes the input
+        } catch (IllegalArgumentException e) {
+            // not chained as the cause, because its message may quote part of a password
             throw new IllegalArgumentException(
                     "the URL contains a % that is not followed by two hexadecimal digits; " + ESCAPES);
         }

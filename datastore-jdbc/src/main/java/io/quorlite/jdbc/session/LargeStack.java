@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeStack {
     /**
-     * The stack size. It only reserves address space: a page takes memory from its first use until the thread exits.
+     * The stack size of each thread. A large size only reserves address space: a stack page uses memory only after it
+     * is first touched, and then until the thread exits.
      */
     private static final long STACK_BYTES = 64L << 20;
 
@@ -27,13 +28,13 @@ public final class LargeStack {
 
     private LargeStack() {}
 
-    /** Work that returns a result. */
+    /** A task to run on a large-stack thread, which returns a result. */
     @FunctionalInterface
     public interface Task<T, E extends Exception> {
         T run() throws E;
     }
 
-    /** Work without a result. */
+    /** A task to run on a large-stack thread, which returns no result. */
     @FunctionalInterface
     public interface Action<E extends Exception> {
         void run() throws E;
@@ -50,7 +51,10 @@ public final class LargeStack {
         return Thread.currentThread() instanceof Worker;
     }
 
-    /** Runs {@code action} as {@link #call} does. */
+    /**
+     * Runs {@code action} on a large-stack thread and waits for it to finish. See {@link #call} for the rules on locks
+     * and interrupts.
+     */
     public static <E extends Exception> void run(Action<E> action) throws E {
         var unused = call(() -> {
             action.run();

@@ -7,14 +7,15 @@ import org.jspecify.annotations.Nullable;
  * A request to execute SQL in a {@link Session}.
  *
  * @param sql one or more statements; {@link SqlText} splits them
- * @param parameters the parameter sets; the SQL runs once for each. SQL without parameters has one empty set. Several
- *     statements consume a set's values in order, each as many as it has parameters
+ * @param parameters the parameter sets; the SQL runs once for each. SQL without parameters has one empty set. If there
+ *     are several statements, each takes the next values of the set, as many as it has parameters
  * @param pageRows the maximum number of rows in the first page
- * @param timeoutMillis the time after which the request fails with {@link Condition#CANCELLED}; 0 leaves only the
- *     database's own limit
+ * @param timeoutMillis the time after which the request fails with {@link Condition#CANCELLED}; with 0, only the
+ *     database's own time limit applies
  * @param transaction the settings of the implicit transaction, used if no transaction is open
- * @param rowids whether {@link Results.Result#insertedRowid} is needed. If not, it may be omitted inside a transaction,
- *     so that concurrent inserts can change the rowids without causing a conflict
+ * @param rowids whether the caller needs {@link Results.Result#insertedRowid}. If false, the database may omit rowids
+ *     inside a transaction. The client then has not seen them, so concurrent inserts can shift them without causing a
+ *     conflict
  */
 public record Request(
         String sql,
@@ -28,7 +29,7 @@ public record Request(
     /** The default number of rows in a page. */
     public static final int PAGE_ROWS = 256;
 
-    /** Creates a request that returns inserted rowids. */
+    /** Creates a request whose results include the rowids of inserted rows. */
     public Request(
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis, Transaction transaction) {
         this(sql, parameters, pageRows, timeoutMillis, transaction, true);

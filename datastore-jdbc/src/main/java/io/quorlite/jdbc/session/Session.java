@@ -60,15 +60,16 @@ public interface Session extends AutoCloseable {
     boolean answers(int timeoutMillis);
 
     /**
-     * Sets the network timeout, where 0 means no limit. If a response takes longer, the session closes itself. The call
-     * then fails with {@link Condition#OUTCOME_UNKNOWN}, or with {@link Condition#UNREACHABLE} if it cannot have
-     * committed. Has no effect on an in-process session.
+     * Sets the network timeout, where 0 means no limit. If a response takes longer, the session closes itself. The
+     * waiting call then fails with {@link Condition#OUTCOME_UNKNOWN} if it may have committed, and otherwise with
+     * {@link Condition#UNREACHABLE}. Has no effect on an in-process session.
      */
     default void giveUpAfter(int millis) {}
 
     /**
-     * Returns whether the session is permanently unusable: a response took longer than {@link #giveUpAfter} allows, the
-     * connection to the node is lost, or the embedded database is closed. A leader change does not have that effect.
+     * Returns whether the session is permanently unusable: a response exceeded the network timeout
+     * ({@link #giveUpAfter}), the connection to the node is lost, or the embedded database is closed. A session remains
+     * usable after a leader change.
      */
     default boolean gaveUp() {
         return false;

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
  * SQL parser.
  *
  * @param sql the statement without its semicolon and surrounding comments
- * @param verb its first keyword in upper case; for {@code WITH}, the keyword of the main statement
- * @param returning whether it has a {@code RETURNING} clause
+ * @param verb the statement's first keyword in upper case; for {@code WITH}, the keyword of the main statement
+ * @param returning whether the statement has a {@code RETURNING} clause
  */
 public record SqlText(String sql, String verb, boolean returning) {
     private static final Set<String> VERBS_AFTER_WITH =
@@ -37,22 +37,26 @@ public record SqlText(String sql, String verb, boolean returning) {
         return inserts() || verb.equals("UPDATE") || verb.equals("DELETE");
     }
 
-    /** Returns whether the statement is read-only, judging by its keywords. There are no false positives. */
+    /**
+     * Returns whether the statement is read-only, judging by its keywords. Never returns true for a statement that
+     * writes.
+     */
     public boolean onlyReads() {
         return READING.contains(verb)
                 || verb.equals("PRAGMA") && INTROSPECTION_PRAGMA.matcher(sql).find();
     }
 
     /**
-     * Returns whether the statement calls {@code last_insert_rowid()}, which only the session that wrote can evaluate.
+     * Returns whether the statement calls {@code last_insert_rowid()}, whose value is known only to the session that
+     * performed the insert.
      */
     public boolean asksForRowid() {
         return calls(Set.of("LAST_INSERT_ROWID"));
     }
 
     /**
-     * Returns whether the statement calls {@code changes()} or {@code total_changes()}, which only the session that
-     * wrote can evaluate.
+     * Returns whether the statement calls {@code changes()} or {@code total_changes()}, whose values are known only to
+     * the session that performed the writes.
      */
     public boolean asksForChanges() {
         return calls(Set.of("CHANGES", "TOTAL_CHANGES"));
@@ -93,7 +97,10 @@ public record SqlText(String sql, String verb, boolean returning) {
         return KNOWN.statements(text);
     }
 
-    /** The splitter's state within a {@code CREATE TRIGGER}, which ends only at a semicolon after {@code ; END}. */
+    /**
+     * The state of the statement splitter within a {@code CREATE TRIGGER}. A trigger's body contains semicolons, so the
+     * statement ends only at the token sequence {@code ; END ;}.
+     */
     private enum Trigger {
         NONE,
         INSIDE,

@@ -6,8 +6,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A direct-mapped cache of SQL strings split into statements. Applications run the same few strings repeatedly, and
- * several layers split each one. A hash collision evicts the older entry. Thread-safe and lock-free.
+ * A direct-mapped cache from an SQL string to the statements that it splits into. Applications run the same few strings
+ * repeatedly, and several layers of the driver and server split each string. A hash collision evicts the older entry.
+ * Thread-safe and lock-free.
  */
 final class SqlTextCache {
     /** The number of slots; must be a power of two. */

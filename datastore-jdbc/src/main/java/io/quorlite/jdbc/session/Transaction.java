@@ -1,14 +1,14 @@
 package io.quorlite.jdbc.session;
 
 /**
- * The settings with which a transaction begins.
+ * The settings with which an SQL transaction begins.
  *
- * @param immediate whether to acquire the write lock at the start instead of at the first write; the transaction then
- *     waits for other writers, which avoids most conflicts; a leader change or ten idle seconds can still cause one
+ * @param immediate whether to acquire the write lock at the start instead of at the first write, which avoids most
+ *     conflicts; a conflict is still possible if the leader changes or the client is idle for ten seconds
  * @param readOnly whether writes fail with {@link Condition#READ_ONLY}
  * @param reads the consistency level of the reads before the first write
- * @param foreignKeys whether foreign keys are enforced; if not, the transaction is not batched with others, which rely
- *     on them
+ * @param foreignKeys whether foreign keys are enforced; if not, the transaction is not group-committed with other
+ *     transactions, because they need the enforcement
  */
 public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, boolean foreignKeys) {
     /** The default settings, equivalent to a plain {@code BEGIN} in SQLite. */
@@ -31,8 +31,9 @@ public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, 
     }
 
     /**
-     * Returns the settings to use after a session has moved to another member. Session reads become linearizable, so
-     * that they still see everything the session wrote or read.
+     * Returns the transaction settings to use after a session has moved to another member. {@link ReadLevel#SESSION}
+     * becomes {@link ReadLevel#LINEARIZABLE}, because the new member may not yet have applied everything that the
+     * session wrote or read.
      */
     public Transaction elsewhere() {
         return reads == ReadLevel.SESSION ? reads(ReadLevel.LINEARIZABLE) : this;

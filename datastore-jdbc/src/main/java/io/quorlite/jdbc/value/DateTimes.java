@@ -52,7 +52,7 @@ public final class DateTimes {
     private DateTimes() {}
 
     /**
-     * Converts a value to a timestamp. Returns null for null or an empty string.
+     * Converts an SQLite value to a timestamp. Returns null for null or an empty string.
      *
      * @throws DateTimeException if a string is neither a date nor a time
      */
@@ -91,7 +91,8 @@ public final class DateTimes {
     }
 
     /**
-     * Converts a value to a local date and time in the default time zone. Text without an offset is taken as written.
+     * Converts an SQLite value to a local date and time in the default time zone. Text without a UTC offset is parsed
+     * without any time zone conversion.
      */
     public static @Nullable LocalDateTime local(@Nullable Object value) {
         if (value instanceof String text && !text.isEmpty()) {

@@ -6,13 +6,16 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 
 /**
- * Formats a real as SQLite 3.53 and later do: with 17 digits, or fewer if they end in a run of zeros or nines and the
- * shorter number is the same double. Java's own formatting gives different digits, and {@code getString()} should match
- * {@code CAST(x AS TEXT)}.
+ * Formats an SQLite REAL value as text, as SQLite 3.53 and later do, so that {@code getString()} matches
+ * {@code CAST(x AS TEXT)}; Java's own formatting gives different digits. The text has 17 significant digits. It is
+ * shortened if those digits end in a run of zeros or nines and the shorter number is the same double.
  */
 final class RealText {
     private static final int DIGITS = 17;
-    /** The digit position by which a run of zeros or nines must start for the number to be shortened. */
+    /**
+     * The number of leading significant digits after which a run of zeros or nines allows the 17-digit text to be
+     * shortened.
+     */
     private static final int SHORT = 13;
 
     private RealText() {}
@@ -35,8 +38,9 @@ final class RealText {
         long bits = Double.doubleToRawLongBits(real);
         int exponent = Math.max((int) (bits >>> 52), 1) - 1075; // real = significand * 2^exponent
         long significand = (bits & (1L << 52) - 1) | (real < Double.MIN_NORMAL ? 0 : 1L << 52);
-        // SQLite derives the power of ten from the binary exponent, which leaves 18 or 19 digits, and uses 64 bits of
-        // that power. log10(2) is approximated by 78913 / 2^18, and log2(10) by 108853 / 2^15.
+        // Mirror SQLite's arithmetic: it picks a power of ten from the binary exponent so that the scaled value has 18
+        // or 19 digits, and uses only the top 64 bits of that power. log10(2) is approximated by 78913 / 2^18, and
+        // log2(10) by 108853 / 2^15.
         int scale = DIGITS - ((exponent + 63 - Long.numberOfLeadingZeros(significand)) * 78913 >> 18);
         int log = scale * 108853 >> 15;
         BigInteger power = scale < 0

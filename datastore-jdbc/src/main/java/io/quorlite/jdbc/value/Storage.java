@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Conversions between SQLite's storage classes, matching {@code sqlite3_column_int64()} and related functions. Text
- * converts to the number at its start, and a blob is treated as text.
+ * converts to the number given by its numeric prefix, and a blob is treated as text.
  */
 public final class Storage {
     private Storage() {}
@@ -57,7 +57,10 @@ public final class Storage {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Converts a Java value to a storage class. Dates become milliseconds since 1970, as in sqlite-jdbc. */
+    /**
+     * Converts a Java value to one of SQLite's storage classes. Dates become milliseconds since 1970, as in
+     * sqlite-jdbc.
+     */
     public static @Nullable Object of(@Nullable Object value) throws SQLException {
         if (value == null || value instanceof String || value instanceof Long || value instanceof Double) {
             return value;
