@@ -50,7 +50,7 @@ public final class ActivityLog implements AutoCloseable {
 
     /** Suppliers of the expiry time of the node's certificate and of the set of trusted CAs. */
     public record Certificates(Supplier<@Nullable Instant> end, Supplier<Set<String>> authorities) {
-        /** The value for a node without TLS. */
+        /** The certificate information of a node without TLS: no expiry time and no trusted CAs. */
         public static final Certificates NONE = new Certificates(() -> null, Set::of);
     }
 
@@ -62,14 +62,14 @@ public final class ActivityLog implements AutoCloseable {
         record(Kind.STARTED, name + " started");
     }
 
-    /** Creates a log and starts sampling. Close the log before closing the store. */
+    /** Creates an activity log and starts sampling. Close the log before closing the store. */
     public static ActivityLog start(String name, Datastore store, CallCounts calls, Certificates certificates) {
         ActivityLog log = new ActivityLog(name, store, calls, certificates);
         var unused = log.steps.scheduleAtFixedRate(log::sampleSafely, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         return log;
     }
 
-    /** Logs an event and records it for display with the next step. */
+    /** Logs an event and stores it, so that {@link #since} returns it after the next sampling step. */
     public void record(Kind kind, String text) {
         record(kind, text, Map.of());
     }

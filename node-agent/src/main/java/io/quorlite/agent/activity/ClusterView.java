@@ -87,13 +87,14 @@ record ClusterView(
     }
 
     /**
-     * An event that has no timestamp or step number yet.
+     * A change between two cluster views. It becomes an {@link Event} once it has a timestamp and a sampling step
+     * number.
      *
      * @param facts the values in {@code text} as structured log fields
      */
     record Change(Kind kind, String text, Map<String, Object> facts) {}
 
-    /** Returns the changes since {@code before}, in reporting order. */
+    /** Returns the cluster changes since the view {@code before}, in the order in which they are logged. */
     List<Change> since(ClusterView before) {
         List<Change> changes = new ArrayList<>();
         members(before, changes);

@@ -60,7 +60,11 @@ record Counters(long atNanos, long writes, long reads, long events, int watches,
                 reads);
     }
 
-    /** Returns the rates and mean latencies since {@code earlier} as the sample for step {@code number}. */
+    /**
+     * Returns the rates and mean latencies between the reading {@code earlier} and this reading.
+     *
+     * @param number the number of the sampling interval that the result covers
+     */
     Sample since(Counters earlier, int number) {
         double seconds = Math.max(1, atNanos - earlier.atNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         return new Sample(

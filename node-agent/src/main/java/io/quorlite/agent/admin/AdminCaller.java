@@ -1,12 +1,12 @@
 package io.quorlite.agent.admin;
 
 /**
- * The authenticated identity of a request's sender.
+ * The authenticated identity of the sender of an admin API request.
  *
- * @param name the name in the certificate; empty for a Unix socket or an anonymous caller
- * @param problem why the presented certificate was rejected; empty if none was rejected
+ * @param name the name in the client certificate; empty for a Unix socket or an anonymous caller
  * @param address the source address without a port; empty for a Unix socket
- * @param keptBy the ID of the member whose directory holds the certificate's key, or 0 if unknown
+ * @param problem why the presented certificate was rejected; empty if none was rejected
+ * @param keptBy the ID of the member whose data directory stores the certificate's private key, or 0 if unknown
  */
 public record AdminCaller(Kind kind, String name, String address, String problem, long keptBy) {
     public AdminCaller(Kind kind, String name, String address, String problem) {
@@ -19,23 +19,26 @@ public record AdminCaller(Kind kind, String name, String address, String problem
 
     /** How the caller authenticated. */
     public enum Kind {
-        /** Connected through the Unix socket. */
+        /** A caller on this host that connected through the admin API's Unix socket. */
         LOCAL,
-        /** Presented an admin certificate. */
+        /** A remote caller that authenticated with an admin client certificate. */
         ADMIN,
-        /** Presented a node certificate. */
+        /** Another node of the cluster, which authenticated with its node certificate. */
         NODE,
-        /** Presented no acceptable certificate. */
+        /** A remote caller that presented no client certificate, or one that was rejected. */
         ANONYMOUS
     }
 
     /** The permission that a route requires. */
     public enum Access {
-        /** No permission. The route is public, or the request carries its own credential. */
+        /**
+         * The route requires no client certificate: it is public, or the request carries its own credential, such as a
+         * join token.
+         */
         ANYONE,
-        /** Permission to read. */
+        /** The route only reads, and is open to every authenticated caller. */
         READ,
-        /** Permission to make changes. */
+        /** The route changes the cluster or returns sensitive data, and is open to local callers, admins and nodes. */
         OPERATE
     }
 

@@ -122,9 +122,10 @@ public final class AdminClient {
     }
 
     /**
-     * Sends a request and returns the response, whatever its status.
+     * Sends a request and returns the response, whatever its HTTP status.
      *
-     * @param forwardedFor the forwarding header (see {@link AdminRequest}), or empty if the request is not forwarded
+     * @param forwardedFor the value of the header that marks a request as forwarded to the leader (see
+     *     {@link AdminRequest}), or empty if the request is not forwarded
      */
     AdminResponse exchange(String method, String path, String body, String forwardedFor, Duration timeout) {
         return exchange(method, path, body, forwardedFor, timeout, null);
@@ -146,7 +147,7 @@ public final class AdminClient {
                 (in, out, host) -> AdminResponse.exchange(in, out, host, method, path, body, headers, receiver));
     }
 
-    /** One request and response on an open connection. */
+    /** A function that sends one HTTP request on an open connection and reads its response. */
     private interface Exchange {
         AdminResponse on(InputStream in, OutputStream out, String host) throws IOException;
     }

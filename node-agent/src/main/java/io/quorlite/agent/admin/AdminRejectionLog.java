@@ -11,7 +11,7 @@ final class AdminRejectionLog {
     private static final int REQUEST_LENGTH_MAX = 100;
 
     private final Consumer<String> log;
-    private int lines; // both counters are per minute
+    private int lines; // this counter and the next are reset every minute
     private long suppressed;
 
     AdminRejectionLog(Consumer<String> log) {

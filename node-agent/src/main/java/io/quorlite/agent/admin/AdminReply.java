@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A response of the admin API.
  *
- * @param bytes a binary body that replaces {@code body}, or null
- * @param file a file that replaces {@code body}, or null; it is closed after the transfer completes or fails
+ * @param bytes binary content to send instead of {@code body}, or null
+ * @param file a file to send instead of {@code body}, or null; it is closed after the transfer completes or fails
  */
 public record AdminReply(
         int status,

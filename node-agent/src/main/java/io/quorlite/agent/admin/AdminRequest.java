@@ -12,8 +12,8 @@ import java.util.Map;
  * @param target the raw path and query
  * @param parameters the path variables
  * @param query all values of each query parameter
- * @param forwardedFor the forwarding member and the original client's address, separated by a space; empty if the
- *     request was not forwarded
+ * @param forwardedFor the member that forwarded the request to the leader and the original client's address, separated
+ *     by a space; empty if the request was not forwarded
  */
 public record AdminRequest(
         String method,
@@ -24,8 +24,8 @@ public record AdminRequest(
         AdminCaller caller,
         String forwardedFor) {
     /**
-     * Returns the original client's address, without a port. The forwarding header is trusted only from members and
-     * local callers.
+     * Returns the address, without a port, of the client that first sent this request. If the request was forwarded,
+     * the address in {@code forwardedFor} is trusted only if the caller is a member or uses the Unix socket.
      */
     public String origin() {
         int blank = forwardedFor.indexOf(' ');

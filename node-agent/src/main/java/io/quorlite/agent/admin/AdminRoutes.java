@@ -42,13 +42,16 @@ public final class AdminRoutes {
         this.etcd = etcd;
     }
 
-    /** The security components of a node that uses TLS, which other nodes need in order to join it. */
+    /**
+     * The components that a node has only if it uses TLS: they admit joining nodes, manage certificates and rotate the
+     * CA.
+     */
     public record Secured(Admissions admissions, NodeSecurity certificates, CaRotation rotation) {}
 
     /**
-     * Builds the routes.
+     * Builds the admin API's route table.
      *
-     * @param secured null for a plaintext node, which other nodes cannot join
+     * @param secured null for a node without TLS, which other nodes cannot join
      */
     public static Routes create(
             LocalNode node,
@@ -154,7 +157,8 @@ public final class AdminRoutes {
     }
 
     /**
-     * Compacts the history up to the current revision. Operators do this after deletions, which alone free no space.
+     * Compacts the key-value history up to the current revision. Operators do this after deleting keys, because a
+     * deletion frees no space until it is compacted.
      */
     private Object compact() throws Exception {
         long revision = node.store().checkLinearizable().get(PROBE_SECONDS, TimeUnit.SECONDS);
@@ -167,7 +171,7 @@ public final class AdminRoutes {
         return Map.of("stopping", node.name());
     }
 
-    /** Returns the metrics of the etcd port followed by the node's own. */
+    /** Returns the Prometheus metrics that the etcd client port serves, followed by the node agent's metrics. */
     private Object metrics() throws Exception {
         ProbeReply served = etcd.probe("GET", "/metrics").get(PROBE_SECONDS, TimeUnit.SECONDS);
         return new AdminReply(served.status(), served.contentType(), served.body() + NodeMetrics.text(node, etcd));

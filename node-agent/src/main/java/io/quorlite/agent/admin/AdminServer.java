@@ -51,17 +51,19 @@ public final class AdminServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int BODY_BYTES_MAX = 64 << 10;
-    /** The limit of the request line. It is large because the line may contain the start key of a range. */
+    /**
+     * The maximum length of the HTTP request line. It is large because the URL may contain the start key of a range.
+     */
     private static final int LINE_BYTES_MAX = BODY_BYTES_MAX;
 
     private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int CHUNK_BYTES_MAX = 8 << 10;
     /**
-     * The connection limit per listener; further connections wait. The descriptors come from those that the etcd port
-     * reserves for the store.
+     * The connection limit of each listener; further connections wait. The file descriptors for these connections are
+     * among those that the etcd server's connection limit leaves free for the datastore.
      */
     private static final int CONNECTIONS_MAX = 64;
-    /** The share of the connections that callers without a certificate may use. */
+    /** The maximum number of TCP connections from callers that have not authenticated with a certificate. */
     private static final int UNAUTHENTICATED_MAX = CONNECTIONS_MAX / 2;
 
     private final Routes routes;
@@ -89,14 +91,14 @@ public final class AdminServer implements AutoCloseable {
                     + " on this host");
             return;
         }
-        Files.deleteIfExists(socket); // stale: only the holder of the data directory lock serves it
+        Files.deleteIfExists(socket); // left by an earlier process: this one holds the data directory lock
         bind(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toFile()), null, channel -> {});
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw----"));
     }
 
     /**
-     * Listens on a TCP port with TLS. Callers authenticate by certificate. {@code identity} is consulted for each
-     * connection, so renewals take effect.
+     * Listens on a TCP port with TLS. Callers authenticate by certificate. The server certificate is read from
+     * {@code identity} for each connection, so a renewed certificate takes effect without a restart.
      */
     public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
         Class<? extends ServerChannel> type =

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Creates a backup of this node and streams it to the client. The file is unlinked, so it disappears when the
- * connection closes.
+ * The admin API route that creates a backup of this node and streams it to the client. The temporary backup file is
+ * unlinked while open, so its disk space is freed when the connection closes.
  */
 public final class BackupRoute {
     public static final String PATH = "/v1/backups";

@@ -34,10 +34,11 @@ public final class BackupScheduleRoute {
     }
 
     /**
-     * The backup schedule in effect.
+     * The backup schedule in effect, as the admin API returns it.
      *
      * @param every the interval in seconds
-     * @param forCluster whether the schedule was set by a command, rather than by this node's configuration
+     * @param forCluster true if an operator set the schedule for the whole cluster; false if it comes from the
+     *     responding node's configuration
      * @param hereOn whether automatic backups are enabled on the responding node
      * @param hereDirectory the responding node's backup directory
      */
@@ -50,7 +51,7 @@ public final class BackupScheduleRoute {
             String hereDirectory,
             BackupStatus status) {}
 
-    /** A change to the schedule. A null field keeps its current value. */
+    /** A request to change the backup schedule. A null field keeps its current value. */
     public record Change(
             @Nullable Boolean on,
             @Nullable Long every,

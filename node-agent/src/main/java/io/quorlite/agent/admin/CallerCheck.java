@@ -2,7 +2,10 @@ package io.quorlite.agent.admin;
 
 import java.security.cert.X509Certificate;
 
-/** Maps a certificate with a verified chain to a caller. Thread-safe; must not block. */
+/**
+ * Determines the identity of an admin API caller from its client certificate, whose chain TLS has already verified.
+ * Thread-safe; must not block.
+ */
 @FunctionalInterface
 public interface CallerCheck {
     /**

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CertificateOperations {
     /**
-     * The default time for which the old CA stays trusted. Clients do not renew automatically, so operators need time
-     * to distribute new certificates.
+     * The default time for which the old CA stays trusted during a CA rotation. Client certificates are not renewed
+     * automatically, so operators need time to distribute new ones.
      */
     private static final Duration KEEP_OLD = Duration.ofHours(1);
 
@@ -69,14 +69,15 @@ public final class CertificateOperations {
             @Nullable RotationStatus rotation) {}
 
     /**
-     * A CA rotation in progress.
+     * The status of a CA rotation in progress.
      *
-     * @param phase {@code believe} (members add the new CA to their trust) or {@code reissue} (members get new
+     * @param phase {@code believe} (members add the new CA to their trust stores) or {@code reissue} (members get new
      *     certificates)
      * @param waitingFor the members that have not completed this phase
-     * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null from a
-     *     release before 0.3
-     * @param clientFilesReady whether {@code pki/} contains the files that clients need after the rotation
+     * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null if the
+     *     responding node runs a release before 0.3
+     * @param clientFilesReady whether the node's {@code pki/} directory contains the certificate files that clients
+     *     need after the rotation
      */
     public record RotationStatus(
             String phase,
@@ -102,10 +103,10 @@ public final class CertificateOperations {
     public record AuthorityStatus(String pin, String subject, String notAfter) {}
 
     /**
-     * An issued certificate.
+     * A certificate that the cluster's CA issued.
      *
-     * @param keptOn the node that owns the certificate or, for client and admin certificates, stores it in its
-     *     directory; null if unknown
+     * @param keptOn the node that owns the certificate or, for a client or admin certificate, the node whose data
+     *     directory stores it; null if unknown
      * @param state {@code valid} or {@code revoked}
      */
     public record CertificateStatus(
@@ -212,7 +213,8 @@ public final class CertificateOperations {
         try {
             return leader.onLeader(this::revokeMember).handle(request);
         } catch (AgentException e) {
-            // If the leader itself was revoked, its connection may have been closed before it could relay the response.
+            // If the revoked member was the leader that received this request, the other members may have closed its
+            // connections before it could respond.
             boolean done = e.code().equals(AdminClient.NO_ANSWER)
                     && ClusterWaits.reached(
                             () -> revocations.revokedSince(member.get().id()).isPresent(), LOST_RESPONSE_WAIT);
@@ -224,8 +226,8 @@ public final class CertificateOperations {
     }
 
     /**
-     * Revokes a member's certificates; runs on the leader. A revoked voter is lost to the quorum, so the quorum guard
-     * applies.
+     * Revokes a member's certificates; runs on the leader. A revoked voter can no longer vote, so the request must pass
+     * the {@link VoterGuard}, which checks that a quorum remains.
      */
     private Object revokeMember(AdminRequest request) throws Exception {
         String name = request.parameter("name");
@@ -279,8 +281,9 @@ public final class CertificateOperations {
     }
 
     /**
-     * Commits the remaining changes in as many transactions as needed. {@code left} must omit the changes that have
-     * been committed.
+     * Commits changes to the system records (cluster metadata), in as many transactions as their number requires.
+     *
+     * @param left returns the changes that have not been committed yet
      */
     private void commitAll(Supplier<List<SystemTxn.Change>> left) throws Exception {
         for (List<SystemTxn.Change> now = left.get(); !now.isEmpty(); now = left.get()) {

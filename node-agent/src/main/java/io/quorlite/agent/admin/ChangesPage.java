@@ -74,9 +74,9 @@ final class ChangesPage implements WatchSink {
     }
 
     /**
-     * Adds events to the page.
+     * Adds watch events to the page.
      *
-     * @param events the events of complete revisions, in order
+     * @param events events in revision order; no revision is split across calls
      */
     private void take(List<WatchEvent> events) {
         int place = 0; // position within the current revision

@@ -9,17 +9,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's status as one node sees it; the response to {@code GET /v1/status}.
+ * The cluster's status as one node sees it; the response to {@code GET /v1/status}. Fields that an older node does not
+ * send are null.
  *
  * @param ha whether the cluster can currently tolerate a failure
  * @param faultTolerance the number of working voters that may fail without stopping writes
  * @param leader the leader's name, or null if there is no leader
- * @param backup the state of automatic backups; null from a version without them
- * @param degraded a description of the problem and its remedy, or null if the cluster is healthy
+ * @param backup the state of automatic backups; null if the node's version has no automatic backups
+ * @param degraded a description of the cluster's problem and its remedy, or null if the cluster is healthy
  * @param databases the SQL databases sorted by name, or null if there are none
- * @param clusterVersion the version that all members support, such as {@code 0.2}; null from a 0.1 node, which implies
- *     cluster version 0.1
- * @param sqlRoom the leader's view of the SQL quota, or null if there is no quota
+ * @param clusterVersion the version that all members support, such as {@code 0.2}; null if the node runs 0.1, which
+ *     implies cluster version 0.1
+ * @param sqlRoom the usage of the SQL storage quota on the leader, or null if there is no quota
  */
 public record ClusterStatus(
         String apiVersion,
@@ -50,9 +51,10 @@ public record ClusterStatus(
     }
 
     /**
-     * Returns a copy with the cluster version set, and with a warning if an upgrade could be finalized.
+     * Returns a copy of this status with the given cluster version. Adds a warning to finalize the upgrade if all
+     * members run a newer binary than that version.
      *
-     * @param told returns the binary version that a member reported, given its ID
+     * @param told returns the binary version that a member reported, given the member's ID
      */
     ClusterStatus at(Release version, Function<String, Optional<Release>> told) {
         List<Warning> all = new ArrayList<>(warnings);
@@ -96,9 +98,9 @@ public record ClusterStatus(
     }
 
     /**
-     * The voter counts.
+     * The numbers of all voters and of healthy voters, and the quorum size.
      *
-     * @param needed the quorum size
+     * @param needed the number of voters that form a quorum
      */
     public record Quorum(int voters, int healthy, int needed) {
         public boolean holds() {
@@ -107,7 +109,7 @@ public record ClusterStatus(
     }
 
     /**
-     * A warning in the status.
+     * A warning that {@code node-agent status} shows.
      *
      * @param code a stable identifier for scripts, starting with {@code W-}
      */

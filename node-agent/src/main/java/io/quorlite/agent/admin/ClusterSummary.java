@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Aggregates the members' status responses into the cluster's status and health. Does no I/O. */
 final class ClusterSummary {
-    /** The suffix of an alarm that must be cleared manually. */
+    /** The suffix that a node's status appends to the name of an alarm that an operator must clear. */
     private static final String UNTIL_DISARMED = " until disarmed";
 
-    /** The alarm of a corrupt member that is being rebuilt from a snapshot. */
+    /** The alarm text in the status of a member whose corrupt data is being replaced by a snapshot. */
     private static final String REBUILDING = "CORRUPT rebuilding";
 
     /** A member counts as reachable if the leader has heard from it within this time. */
@@ -70,7 +70,7 @@ final class ClusterSummary {
         }
     }
 
-    /** A member's status response, or the reason why there is none. */
+    /** The result of querying a member's status: either the status or the reason why the query failed. */
     record MemberResponse(@Nullable NodeStatus status, String failure) {
         static final MemberResponse NOT_ASKED = new MemberResponse(null, "");
 
@@ -253,8 +253,8 @@ final class ClusterSummary {
     }
 
     /**
-     * Returns a member's lag in log entries, or null if it is unknown. For a member that cannot be queried, uses the
-     * leader's match index.
+     * Returns a member's lag in log entries, or null if it is unknown. If the member did not report its applied index,
+     * uses the match index that the leader has for it.
      */
     private static @Nullable Long lag(
             @Nullable NodeStatus status, NodeStatus.@Nullable Progress progress, @Nullable NodeStatus leader) {
@@ -353,7 +353,7 @@ final class ClusterSummary {
         boolean heard =
                 progress != null && progress.silentMillis() != null && progress.silentMillis() < UNREACHABLE_MILLIS;
         if (known.damaged() && (heard || leader == null)) {
-            return BEING_REBUILT; // during startup its admin API is not up yet
+            return BEING_REBUILT; // a member that is rebuilt at startup does not serve its admin API yet
         }
         if (heard) {
             return answer.failure().isEmpty()
@@ -421,7 +421,7 @@ final class ClusterSummary {
         try {
             return end == null ? null : Duration.between(now, Instant.parse(end));
         } catch (DateTimeParseException e) {
-            return null; // another version may use a different format
+            return null; // a node of another version may use a different time format
         }
     }
 

@@ -3,9 +3,10 @@ package io.quorlite.agent.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a join token; the body of {@code POST /v1/tokens}. All fields are optional.
+ * A request to create a join token; the body of {@code POST /v1/tokens}. All fields are optional.
  *
- * @param role {@code voter}, {@code standby} or {@code spare}; {@code auto} or null lets the cluster decide
+ * @param role the role of the node that joins with the token: {@code voter}, {@code standby} or {@code spare};
+ *     {@code auto} or null lets the cluster decide
  * @param name the only node name that may join with the token
  */
 public record CreateTokenRequest(

@@ -11,14 +11,18 @@ import java.util.Set;
  */
 final class CrossSiteRequests {
     private static final String SITE = "Sec-Fetch-Site";
-    /** The {@code Sec-Fetch-Site} values of this node's own page and of URLs that the user entered. */
+    /**
+     * The {@code Sec-Fetch-Site} header values that a browser sends for requests from this node's own status page, and
+     * for URLs that the user entered.
+     */
     private static final Set<String> TRUSTED_SITES = Set.of("same-origin", "none");
 
     private CrossSiteRequests() {}
 
     /**
-     * Returns whether this is a modifying cross-site request. Reads are allowed, because the browser hides their
-     * responses from the page. Other clients do not send these headers.
+     * Returns whether a browser sent this modifying request on behalf of another site, judging by its
+     * {@code Sec-Fetch-Site} or {@code Origin} header. Cross-site reads are allowed, because the browser hides their
+     * responses from that site. Clients other than browsers send neither header.
      */
     static boolean isCrossSiteWrite(String method, HttpHeaders headers) {
         if (method.equals("GET") || method.equals("HEAD")) {

@@ -18,7 +18,7 @@ public final class DatabaseRoutes {
 
     private final Databases databases;
 
-    /** The sorted names of the databases. */
+    /** The response that lists the names of the SQL databases, sorted. */
     public record Names(List<String> databases) {}
 
     private DatabaseRoutes(Databases databases) {
@@ -32,20 +32,20 @@ public final class DatabaseRoutes {
                 .add("POST", fileOf("{name}"), Access.OPERATE, of::file);
     }
 
-    /** Returns the path of one database. */
+    /** Returns the admin API path of the SQL database with the given name. */
     public static String pathOf(String name) {
         return PATH + "/" + name;
     }
 
-    /** Returns the path that exports a database as a plain SQLite file. */
+    /** Returns the admin API path that exports an SQL database as a plain SQLite file. */
     private static String fileOf(String name) {
         return pathOf(name) + "/file";
     }
 
     /**
-     * Returns the path that exports a database as a plain SQLite file.
+     * Returns the admin API path and query that export an SQL database as a plain SQLite file.
      *
-     * @param stale whether the node's local data suffices even if it may lack committed writes
+     * @param stale whether the node may export its local data even if that lacks committed writes
      */
     public static String fileOf(String name, boolean stale) {
         return fileOf(name) + "?" + STALE + "=" + stale;

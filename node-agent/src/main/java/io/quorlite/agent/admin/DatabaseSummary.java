@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param lagEntries the largest lag of any member, in log entries
  * @param state {@code healthy}, or {@code degraded} if a member needs a snapshot or disk space, or no member has an
  *     intact replica
- * @param message names the affected members; empty if there are none
+ * @param message which members need a snapshot or disk space; empty if the database is healthy
  */
 public record DatabaseSummary(String name, long sizeBytes, long lagEntries, String state, String message) {
     private static final String HEALTHY = "healthy";
@@ -24,7 +24,8 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
     }
 
     /**
-     * Returns the summaries sorted by name, or null if no member has a database.
+     * Merges the members' statuses into one summary per SQL database, sorted by name. Returns null if no member has a
+     * database.
      *
      * @param members the statuses of the members that responded
      * @param all the total number of members

@@ -26,7 +26,10 @@ public final class DefragRoute {
     private static final long SECONDS_MAX = 600;
     private static final Set<String> FIELDS = Set.of("member", "timeoutSeconds");
 
-    /** Extra time beyond the requested timeout, for the last defragmentation step and for forwarding. */
+    /**
+     * How much longer than the requested timeout to wait for the result, so that the last defragmentation step can
+     * finish and a forwarded request can return.
+     */
     private static final Duration GRACE = Duration.ofSeconds(20);
 
     private final LocalNode node;

@@ -34,14 +34,14 @@ public final class EventsCleanup {
     private static final int STEP_KEY_BYTES_MAX = 2 << 20;
 
     /**
-     * The number of deletions per transaction. The limit is 128 operations, and each deletion is nested in a
-     * transaction of its own, which adds one.
+     * The number of Kubernetes events deleted per transaction. It stays below the limit of 128 operations per
+     * transaction, against which the nested transaction around each deletion also counts.
      */
     private static final int BATCH_EVENTS = 100;
 
     /**
-     * The number of concurrent lease TTL lookups. API servers attach up to 1,000 events to one lease, so there are few
-     * leases.
+     * The number of concurrent lease TTL lookups. Kubernetes API servers attach up to 1,000 events to one lease, so
+     * there are few leases to look up.
      */
     private static final int CONCURRENT_TTL_LOOKUPS = 64;
 
@@ -62,7 +62,8 @@ public final class EventsCleanup {
 
     Object handle(AdminRequest request) throws InterruptedException {
         for (String field : request.body(JsonObject.class).keySet()) {
-            if (!FIELDS.contains(field)) { // it could be a misspelled dryRun
+            if (!FIELDS.contains(field)) {
+                // an unknown field could be a misspelled dryRun, and ignoring it would delete events
                 throw new AgentException(
                         ExitCode.USAGE,
                         "MALFORMED",
@@ -161,7 +162,9 @@ public final class EventsCleanup {
         return secondsLeft;
     }
 
-    /** Deletes the events that are unchanged since they were listed, and returns those. */
+    /**
+     * Deletes the given Kubernetes events, except those modified since they were listed. Returns the deleted events.
+     */
     List<Found> delete(List<Found> doomed) throws InterruptedException {
         List<Found> gone = new ArrayList<>();
         for (List<Found> batch : parts(doomed, BATCH_EVENTS)) {

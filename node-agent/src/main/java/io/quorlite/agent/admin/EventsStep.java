@@ -4,10 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that one cleanup step deleted, or would delete in a dry run.
+ * The response to one {@link EventsCleanupRequest}: the Kubernetes events that it deleted, or would delete in a dry
+ * run.
  *
  * @param revision the store's revision when the events were listed
- * @param next the cursor for the next step, or null after the last step
+ * @param next the cursor for the next request, or null if the cleanup is complete
  */
 public record EventsStep(
         boolean dryRun,
@@ -15,7 +16,7 @@ public record EventsStep(
         List<Event> events,
         @Nullable String next) {
     /**
-     * A deleted event.
+     * A deleted Kubernetes event.
      *
      * @param bytes the size of its key and value
      */

@@ -9,14 +9,23 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** The status messages about members whose key index is near its limit. Does no I/O. */
+/**
+ * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap. Does no
+ * I/O.
+ */
 final class HeapWarnings {
-    /** The alarm of a member that rejects writes because its key index is at the limit. */
+    /**
+     * The alarm text in the status of a member that rejects writes because its in-memory key index has reached its
+     * share of the Java heap.
+     */
     static final String ALARM = "NOSPACE heap";
 
     private HeapWarnings() {}
 
-    /** Returns {@code warnings}, plus a warning for each member whose key index is near its limit. */
+    /**
+     * Returns {@code warnings}, plus a warning for each member whose in-memory key index is close to its share of the
+     * Java heap.
+     */
     static List<Warning> withWarnings(List<Warning> warnings, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         for (NodeStatus member :

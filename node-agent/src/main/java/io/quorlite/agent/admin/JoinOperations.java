@@ -84,8 +84,8 @@ final class JoinOperations {
     }
 
     /**
-     * Returns the admin addresses for a token: this node's first, because the requester can reach it, and then the
-     * other members'.
+     * Returns the admin API addresses to embed in a new join token. This node's address comes first, because the
+     * token's requester is known to reach it; the other members' addresses follow.
      */
     private List<PeerAddress> endpoints() {
         List<PeerAddress> endpoints = new ArrayList<>();

@@ -47,7 +47,7 @@ final class KeyEvents {
         }
     }
 
-    /** Collects events until {@code end} is called. */
+    /** A watch sink that collects events for one long-poll response, until {@code end} is called. */
     private static final class EventCollector implements WatchSink {
         final CompletableFuture<KeyRoutes.EventPage> page = new CompletableFuture<>();
         private final List<KeyRoutes.Event> events = new ArrayList<>();

@@ -36,7 +36,7 @@ public record KeyPage(List<KeyValue> rows, long revision, long compacted, int sk
     private static final int END = 0;
     private static final int DELETED = -1;
 
-    /** The encoder of a page. Not thread-safe. */
+    /** Encodes a {@link KeyPage} in its binary format. Not thread-safe. */
     static final class Writer {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 16);
         private final DataOutputStream out = new DataOutputStream(bytes);

@@ -33,8 +33,8 @@ public final class KeyRoutes {
     private static final int PAGE_KEYS_MAX = 1_000;
     private static final int PAGE_CHARS_MAX = 1 << 20;
     /**
-     * The key limit of one request for storage formats. It can be high, because only the start of each value is
-     * examined and no value is retained.
+     * The maximum number of keys that one request scans to count Kubernetes objects by API version and kind. It can be
+     * high, because only the start of each value is examined and no value is retained.
      */
     private static final int FORMS_KEYS_MAX = 5_000;
 
@@ -68,7 +68,7 @@ public final class KeyRoutes {
     /**
      * A key and its value.
      *
-     * @param form the API version and kind of the Kubernetes object in the value; empty for other values
+     * @param form if the value is a Kubernetes object, its API version and kind; otherwise empty
      * @param value the value in Base64
      */
     public record Value(long revision, Key key, String form, String value) {}
@@ -81,15 +81,17 @@ public final class KeyRoutes {
     public record Event(String change, long revision, int bytes, String key) {}
 
     /**
-     * A page of changes.
+     * The key changes that one long-poll request returns.
      *
      * @param next the start revision for the next request
      */
     public record EventPage(List<Event> events, long next) {}
 
     /**
-     * The number of Kubernetes objects for each {@code apiVersion kind}. {@code next} is the cursor, and is empty after
-     * the last key.
+     * The counts of the Kubernetes objects in a range of keys, by API version and kind.
+     *
+     * @param forms maps {@code "apiVersion kind"} to the number of objects
+     * @param next the cursor for the next request; empty after the last key
      */
     public record Forms(Map<String, Integer> forms, String next) {}
 
@@ -107,7 +109,7 @@ public final class KeyRoutes {
 
     private Object list(AdminRequest request) throws InterruptedException {
         long limit = Math.min(PAGE_KEYS_MAX, number(request, "limit", PAGE_KEYS_MAX));
-        if (limit < 1) { // the store would treat it as unlimited
+        if (limit < 1) { // the store would treat a limit below 1 as no limit
             throw new AgentException(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
         }
         long asked = number(request, "revision", 0);

@@ -16,9 +16,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The routes that export all keys with their values, and their changes, as a series of {@link KeyPage}s. Between pages
- * the node holds neither memory nor a read transaction, which would prevent a WAL reset. Only one page is read at a
- * time over all clients, and the reader pauses after each page if there are concurrent writes.
+ * The admin API routes that export all keys with their values, and the changes to them, as a series of
+ * {@link KeyPage}s. Between pages the node holds no memory and no SQLite read transaction, which would keep the WAL
+ * from being reset. Only one page is read at a time across all clients, and the route pauses after each page if the
+ * store is being written to.
  */
 public final class KeyRows {
     public static final String ROWS = "/v1/keys/rows";
@@ -51,11 +52,12 @@ public final class KeyRows {
     }
 
     /**
-     * Reads one page exclusively, then throttles. The pause comes after the permit is released, so that other clients
-     * can read meanwhile.
+     * Reads one page while holding the permit that allows only one page read at a time, and then pauses if the store is
+     * being written to. The pause comes after the permit is released, so that other clients can read meanwhile.
      */
     private AdminReply throttled(AdminRequest request, Work work) throws InterruptedException {
-        if (!permit.tryAcquire(PERMIT_WAIT_SECONDS_MAX, TimeUnit.SECONDS)) { // each waiter occupies an operator thread
+        if (!permit.tryAcquire(PERMIT_WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+            // the wait is limited because each waiting request occupies an admin API thread
             throw new AgentException(
                     ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
@@ -75,7 +77,8 @@ public final class KeyRows {
         long asked = KeyRoutes.number(request, "revision", 0);
         long limit = Math.min(PAGE_ROWS_MAX, KeyRoutes.number(request, "limit", PAGE_ROWS_MAX));
         long compacted = store.status().compactRevision();
-        if (limit < 1) { // means unlimited to the store, but here requests only the revisions
+        if (limit < 1) {
+            // limit=0 requests only the current and compaction revisions; the store would treat it as no limit
             long revision = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
@@ -102,7 +105,10 @@ public final class KeyRows {
                 "reading keys");
     }
 
-    /** Rejects a future revision. Waiting for it would be pointless and would block other readers. */
+    /**
+     * Throws if the cluster has not reached {@code revision} yet. A watch from such a revision would only wait, and
+     * would block other clients' page reads meanwhile.
+     */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
             long newest = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
@@ -116,7 +122,10 @@ public final class KeyRows {
         }
     }
 
-    /** Reads a page of changes between two revisions. Both come from pages of rows, so this member has applied them. */
+    /**
+     * Reads a page of the key changes between the revisions {@code from} and {@code to} in the request's query. The
+     * client took both revisions from earlier responses of this node, so this member has applied them.
+     */
     private Bytes changes(AdminRequest request) throws InterruptedException {
         long from = KeyRoutes.number(request, "from", 1);
         requireReached(from);
@@ -126,7 +135,7 @@ public final class KeyRows {
         try {
             stream.create(WatchRequest.of(KeyRoutes.keys(request), from));
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
-            do { // progress is reported once the watch has caught up
+            do { // the watch responds to a progress request only after it has caught up
                 stream.requestProgress();
             } while (!page.awaitEnd(POLL_MILLIS) && System.nanoTime() < end);
         } finally {

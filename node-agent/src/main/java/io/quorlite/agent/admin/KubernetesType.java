@@ -20,8 +20,8 @@ record KubernetesType(String apiVersion, String kind) {
     private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.US_ASCII);
     private static final int PROVIDER_MAX = 64;
     /**
-     * The syntax of Kubernetes names. Anything else is untrusted client data, which may be huge or contain terminal
-     * escape sequences.
+     * The syntax of a Kubernetes API version or kind. Text that does not match is not displayed, because it is
+     * untrusted client data that may be huge or contain terminal escape sequences.
      */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9./_-]{0,400}");
 
@@ -59,8 +59,8 @@ record KubernetesType(String apiVersion, String kind) {
     }
 
     /**
-     * Parses the type metadata: the first field, a nested message with two strings. The lengths are short enough for
-     * one-byte varints.
+     * Parses the API version and kind of a protobuf-encoded Kubernetes object. They are two strings in the first field,
+     * a nested message. Their lengths are short enough for one-byte varints.
      */
     private static KubernetesType protobuf(byte[] value, int length) {
         int at = PROTOBUF.length;

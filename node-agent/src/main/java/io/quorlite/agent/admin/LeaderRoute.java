@@ -50,7 +50,10 @@ final class LeaderRoute {
         };
     }
 
-    /** Returns a status that names a leader. Callers must use this status, because a second one may name no leader. */
+    /**
+     * Waits until a leader is known, and returns the Raft status that names it. Callers must use the returned status,
+     * because a status read later may again name no leader.
+     */
     private ReplicationStatus awaitLeader() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
@@ -70,8 +73,8 @@ final class LeaderRoute {
     }
 
     /**
-     * Forwards a request at most once, so that it cannot loop between two nodes that each consider the other the
-     * leader.
+     * Forwards a request to the leader, or fails if it has already been forwarded once. Otherwise it could loop between
+     * two nodes that each consider the other the leader.
      */
     private AdminReply forward(AdminRequest request, ReplicationStatus status) {
         if (!request.forwardedFor().isEmpty()) {
@@ -108,7 +111,7 @@ final class LeaderRoute {
     /**
      * Transfers leadership to {@code memberId}, or to any suitable voter if {@code memberId} is 0.
      *
-     * @return a status that names another member as the leader
+     * @return this member's Raft status after another member has become the leader
      */
     ReplicationStatus transferLeadership(long memberId) throws InterruptedException {
         ClusterWaits.done(node.store().transferLeadership(memberId), "transferring leadership");

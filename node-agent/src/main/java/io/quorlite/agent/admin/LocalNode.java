@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node that this admin API serves.
  *
- * @param tls the context for calling other members with this node's certificate; null for a plaintext node
+ * @param tls the context for calling other members with this node's certificate; null for a node without TLS
  * @param certificateEnd supplies the expiry time of the node's certificate
  * @param stop starts an asynchronous graceful shutdown of the process
  */

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * the error names a safe alternative. The methods block.
  */
 final class MemberOperations {
-    /** How long to wait for a removal to become visible locally after its response was lost. */
+    /**
+     * How long a node that forwarded a member removal, and got no response, waits for the removal to appear in its own
+     * member list.
+     */
     private static final Duration LOST_RESPONSE_WAIT = Duration.ofSeconds(5);
 
     private final LocalNode node;
@@ -46,7 +49,8 @@ final class MemberOperations {
     /**
      * A request to set a member's role.
      *
-     * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the role planner decide
+     * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the leader assign the role
+     *     automatically
      */
     record RoleRequest(String role) {}
 
@@ -57,8 +61,8 @@ final class MemberOperations {
     // ---- removal
 
     /**
-     * Wraps {@code removal} to tolerate a lost response. The node that handles a forwarded removal may be the one that
-     * is removed, and may stop before it responds.
+     * Wraps the handler that removes a member, so that it reports success if the response is lost but the member is
+     * gone. The node that a removal is forwarded to may be the one that is removed, and may stop before it responds.
      */
     Routes.Handler toleratingLostResponse(Routes.Handler removal) {
         return request -> {
@@ -97,7 +101,7 @@ final class MemberOperations {
             ClusterWaits.done(node.members().remove(target.id()), "removing " + target.name());
         } catch (AgentException e) {
             if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
-                // gives a clearer error if a voter has failed meanwhile
+                // check the quorum again: if a voter has failed meanwhile, this check throws a clearer error
                 guard.require(QuorumGuard.Action.REMOVE, target, false);
             }
             throw e;
@@ -105,12 +109,15 @@ final class MemberOperations {
         return result(target, "removed");
     }
 
-    /** Finds, by name or ID, a node that has been admitted but has not joined the Raft group yet. */
+    /** Finds, by name or ID, a node whose join request was accepted but that is not a member of the Raft group yet. */
     private Optional<PendingJoin> joiningOnly(String text) {
         return find(text).isPresent() ? Optional.empty() : joiningNodes.find(text);
     }
 
-    /** Cancels a pending join. Returns after the join's record is deleted and its use of the token is refunded. */
+    /**
+     * Cancels the join of a node that is not a member yet. Returns after the {@link PendingJoin} record is deleted and
+     * the join no longer counts against the join token's number of uses.
+     */
     private Object cancelJoin(PendingJoin joining) throws Exception {
         joiningNodes.cancel(joining.id());
         ClusterWaits.await(

@@ -36,8 +36,8 @@ public record MemberStatus(
         @Nullable Boolean copying,
         String message) {
     /**
-     * Returns a copy that uses {@code told}, the version that the member last recorded, if its current version is
-     * unknown.
+     * Returns a copy of this status whose version, if it is unknown, is {@code told}: the binary version that the
+     * member last recorded in the cluster metadata.
      */
     MemberStatus orVersion(@Nullable String told) {
         return new MemberStatus(

@@ -166,7 +166,7 @@ final class NodeMetrics {
                 .add(log.isHeld());
         List<MemberProgress> progress = node.members().progress();
         if (progress.isEmpty()) {
-            return; // only the leader tracks progress
+            return; // only the leader tracks the other members' replication progress
         }
         text.gauge(
                         "quorlite_copies_sending",
@@ -206,7 +206,7 @@ final class NodeMetrics {
                 .add(limits.watchBytesMax(), "of", "events");
     }
 
-    /** Returns a member's name, or its hex ID if it has none, as commands accept it. */
+    /** Returns a member's name, or its ID in hexadecimal if it has no name. CLI commands accept either form. */
     private static String name(LocalNode node, long memberId) {
         return node.members().all().stream()
                 .filter(member -> member.id() == memberId && !member.name().isEmpty())

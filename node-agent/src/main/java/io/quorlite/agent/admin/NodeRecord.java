@@ -8,9 +8,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system record in which a member publishes information about itself.
+ * The system record (replicated cluster metadata) in which a member publishes its name, admin API address and version.
  *
- * @param admin the host and port of its admin API, or null if that has no TCP port
+ * @param admin the host and port of its admin API, or null if the API has no TCP port
  * @param version the version of its binary
  */
 public record NodeRecord(String name, @Nullable String admin, String version) {

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * A node's own status; the response to {@code GET /v1/node}.
  *
  * @param part the Raft role: leader, follower, candidate, learner or stopped
- * @param ready whether a linearizable read has just succeeded
+ * @param ready whether a linearizable read succeeded while this status was collected
  * @param certNotAfter the expiry time of the node's certificate in RFC 3339, or null if it has none
  * @param addresses the addresses that the node serves on
  * @param progress the replication progress of the other members; empty except on the leader
- * @param disk the node's disk space; null from a version that does not report it
+ * @param disk the node's disk space; null if the node runs a version that does not report it
  * @param databases the node's SQL databases, or null if there are none
- * @param sqlRoom the SQL quota and its usage, or null if there is no quota
- * @param indexMemory the heap usage of the key index; null from a release before 0.3
+ * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
+ * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
  */
 public record NodeStatus(
         String apiVersion,

@@ -11,9 +11,11 @@ final class OlderNode {
     private OlderNode() {}
 
     /**
-     * Returns a version-skew error if {@code told} reports an unknown route, and otherwise {@code told}.
+     * Replaces a node's "unknown route" error with one that says that the node runs an older version. Returns any other
+     * error unchanged.
      *
-     * @param target the requested path, which this version knows
+     * @param told the error that the node returned
+     * @param target the requested path, which is a valid route in this version
      */
     static AgentException explained(AgentException told, String target, Endpoint endpoint) {
         String path = target.replaceFirst("\\?.*", "");

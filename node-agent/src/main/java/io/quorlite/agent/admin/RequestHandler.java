@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 
 /** Serves the requests of one connection sequentially. Reading pauses while a request is in progress. */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /** The channel attribute with the certificate check. Set only on TLS connections. */
+    /**
+     * The channel attribute that holds the {@link CallerCheck}, which identifies a caller from its client certificate.
+     * Set only on TLS connections.
+     */
     static final AttributeKey<CallerCheck> CALLER_CHECK = AttributeKey.valueOf("admin-caller-check");
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);

@@ -19,12 +19,14 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     private final Limits limits;
     private final @Nullable UnauthenticatedConnections unauthenticated;
     private boolean authenticated; // whether the client has authenticated
-    private @Nullable Future<?> deadline; // set while a request is awaited
+    private @Nullable Future<?> deadline; // the scheduled close of the connection; set only while a request is awaited
 
     /**
-     * The timeouts, measured from the connect or the previous response to the end of the next request.
+     * The time that a client has to send a complete request, measured from when it connected or received the previous
+     * response.
      *
      * @param strangers the timeout for unauthenticated clients, which includes the TLS handshake
+     * @param others the timeout for authenticated clients
      */
     record Limits(Duration strangers, Duration others) {
         static final Limits DEFAULT = new Limits(Duration.ofSeconds(10), Duration.ofSeconds(60));

@@ -32,9 +32,9 @@ public final class RestoreRoute {
     }
 
     /**
-     * Adds the restore routes.
+     * Adds the admin API routes that restore a backup into the running cluster.
      *
-     * @param staging the local directory for the upload; leftovers of a crash are removed at startup
+     * @param staging the local directory for the uploaded backup; files left there by a crash are removed at startup
      * @param restored called with the revision that the restored cluster continues from
      */
     public static void add(Routes routes, Datastore store, Path staging, LongConsumer restored) {
@@ -72,7 +72,7 @@ public final class RestoreRoute {
 
     /** Returns the query that passes {@code options} to {@link #PATH} or {@link #PLAN}. */
     public static String query(RestoreOptions options) {
-        // Release 0.2 knows only "force", which stands for all overrides.
+        // A node of release 0.2 knows only the parameter "force", which overrides all three safety checks.
         boolean all = options.otherCluster() && options.unreachableMembers() && options.beforeFinalize();
         return "?force=" + all + "&otherCluster=" + options.otherCluster() + "&unreachableMembers="
                 + options.unreachableMembers() + "&beforeFinalize=" + options.beforeFinalize() + "&bumpRevision="
@@ -90,7 +90,7 @@ public final class RestoreRoute {
                         .get(0)));
     }
 
-    /** Returns the error for a revision bump that is not a number or is out of range. */
+    /** Returns the usage error for a {@code --bump-revision} value that is not a number or is out of range. */
     public static AgentException invalidBump(IllegalArgumentException e) {
         return new AgentException(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
     }

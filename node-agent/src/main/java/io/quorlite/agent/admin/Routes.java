@@ -48,7 +48,7 @@ public final class Routes {
     }
 
     /**
-     * One route.
+     * A route of the admin API: a method and path pattern, with the required permission and the handler.
      *
      * @param uploads the storage for uploaded files, or null if the route accepts none
      */

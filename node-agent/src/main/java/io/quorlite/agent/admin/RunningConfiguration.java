@@ -19,10 +19,10 @@ public final class RunningConfiguration {
     private final EnumMap<Key, Setting> effective = new EnumMap<>(Key.class);
 
     /**
-     * Creates the holder.
+     * Creates the running configuration from the configuration that the node started with.
      *
      * @param reloader rereads the configuration as at startup, and throws if it is invalid
-     * @param reloadable the reloadable settings, each with the action that applies it
+     * @param reloadable the settings that can change without a restart, each with the action that applies it
      */
     public RunningConfiguration(
             Configuration started, Supplier<Configuration> reloader, Map<Key, Consumer<Configuration>> reloadable) {
@@ -36,7 +36,7 @@ public final class RunningConfiguration {
     /** A setting whose configured value differed from the running node's at the time of the reload. */
     public record Change(String key, String value, String origin, State state) {}
 
-    /** The outcome of a changed setting. */
+    /** Whether a reload applied a changed setting, or the setting takes effect only after a restart. */
     public enum State {
         APPLIED,
         NEEDS_RESTART

@@ -17,7 +17,9 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
     /** The fraction of the quota at which operators are warned. */
     private static final double WARNING_FRACTION = 0.9;
 
-    /** Returns {@code warnings}, plus warnings if the quota is nearly used up or differs between members. */
+    /**
+     * Returns {@code warnings}, plus warnings if the SQL storage quota is nearly used up or differs between members.
+     */
     static List<Warning> withWarnings(List<Warning> warnings, NodeStatus leader, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
         SqlQuotaUsage room = leader.sqlRoom();

@@ -24,7 +24,7 @@ public final class StatusPage {
     public static final String SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** The content type of each path. The files are class path resources with the same names. */
+    /** The content type of each of the status page's files, by URL path. The files are class path resources. */
     private static final Map<String, String> TYPES = Map.of(
             PATH,
             "text/html; charset=utf-8",

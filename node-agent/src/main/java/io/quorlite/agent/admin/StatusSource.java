@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class StatusSource implements AutoCloseable {
     private static final Duration MEMBER_TIMEOUT = Duration.ofMillis(1_500);
     /**
-     * The overall timeout for querying one member. It is needed because a DNS lookup can hang and cannot be
-     * interrupted.
+     * The overall timeout for querying one member's status. Socket timeouts are not enough, because a DNS lookup can
+     * hang and cannot be interrupted.
      */
     private static final Duration OVERALL_TIMEOUT = Duration.ofSeconds(4);
 
@@ -97,7 +97,10 @@ public final class StatusSource implements AutoCloseable {
                 node.store().indexMemory());
     }
 
-    /** Returns the statuses of the SQL databases, or null if there are none, which omits the field. */
+    /**
+     * Returns the statuses of the SQL databases, or null if there are none, so that the field is omitted from the JSON
+     * response.
+     */
     private @Nullable List<DatabaseStatus> databases() {
         List<DatabaseStatus> databases = node.store().databases().status();
         return databases.isEmpty() ? null : databases;
@@ -169,8 +172,9 @@ public final class StatusSource implements AutoCloseable {
     }
 
     /**
-     * Returns the members that have reported their own data as corrupt. Returns none while a CORRUPT alarm is raised
-     * for the cluster, because members may then have diverged without it being known which is right.
+     * Returns the IDs of the members that have reported their own data as corrupt. Returns an empty set while a
+     * cluster-wide CORRUPT alarm is raised: the members' data may then differ, and it is unknown which member is
+     * correct.
      */
     private Set<Long> corruptMembers() {
         Alarms alarms = node.store().alarms();
@@ -193,8 +197,8 @@ public final class StatusSource implements AutoCloseable {
     }
 
     /**
-     * Checks whether a member without an admin API is running, by connecting to its peer address. The leader skips
-     * this, because it knows from replication.
+     * Checks whether a member without an admin API is running, by opening a TCP connection to its peer address. The
+     * leader skips this check, because replication already tells it which members are reachable.
      */
     private CompletableFuture<ClusterSummary.MemberResponse> probePeerPort(Member member, NodeStatus local) {
         if (local.leads()) {

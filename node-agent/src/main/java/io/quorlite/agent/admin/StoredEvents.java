@@ -27,7 +27,7 @@ final class StoredEvents {
     private StoredEvents() {}
 
     /**
-     * A listed event.
+     * A Kubernetes event that a range read found in the store.
      *
      * @param lease the ID of the lease that the event is attached to, or 0
      * @param bytes the size of its key and value
@@ -41,7 +41,8 @@ final class StoredEvents {
     }
 
     /**
-     * Returns the key ranges that remain to be scanned, in order.
+     * Returns, in key order, the ranges of Kubernetes event keys that a cleanup request has yet to scan after its
+     * cursor.
      *
      * @throws AgentException if the namespace or cursor is malformed, because it could match more keys than intended
      */
@@ -64,16 +65,19 @@ final class StoredEvents {
         return ranges;
     }
 
-    /** Normalizes the prefix as an API server does, ignoring leading and trailing slashes. */
+    /**
+     * Normalizes an {@code --etcd-prefix} value as a Kubernetes API server does, ignoring leading and trailing slashes.
+     */
     private static String prefix(@Nullable String given) {
         String bare = (given == null ? DEFAULT_PREFIX : given).replaceAll("^/+|/+$", "");
         return bare.isEmpty() ? "" : "/" + bare;
     }
 
     /**
-     * Returns the events to delete.
+     * Returns the Kubernetes events in {@code found} that the cleanup request's revision and TTL filters select for
+     * deletion.
      *
-     * @param secondsLeft the remaining TTL of each lease, if the request filters by TTL
+     * @param secondsLeft the remaining TTL by lease ID; used only if the request filters by TTL
      */
     static List<Found> toDelete(List<Found> found, EventsCleanupRequest wish, Map<Long, Long> secondsLeft) {
         Long upTo = wish.upToRevision();

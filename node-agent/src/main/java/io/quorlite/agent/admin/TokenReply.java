@@ -2,5 +2,8 @@ package io.quorlite.agent.admin;
 
 import java.util.List;
 
-/** The response with a new join token. This is the only time its secret is revealed. */
+/**
+ * The admin API's response to a request to create a join token. Only this response contains the token's secret; it
+ * cannot be retrieved later.
+ */
 public record TokenReply(String token, String id, List<String> endpoints, String expires, long ttlSeconds, int uses) {}

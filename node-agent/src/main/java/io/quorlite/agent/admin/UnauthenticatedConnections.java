@@ -5,9 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits a port's unauthenticated connections to less than its total connection limit. At the limit, a new connection
- * evicts the one that has been idle longest, so a client with a certificate can always connect and present it. Confined
- * to the port's event loop.
+ * Limits the number of unauthenticated connections to the admin API's TCP port, so that they cannot use up the port's
+ * connection limit. If there are too many, a new connection evicts the one that has been idle longest, so a client with
+ * a certificate can always connect and present it. Confined to the port's event loop.
  */
 final class UnauthenticatedConnections {
     private final int max;

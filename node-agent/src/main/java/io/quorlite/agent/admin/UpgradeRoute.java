@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finalizes an upgrade irreversibly, which lets the cluster use features that only this version supports. Blocking and
- * thread-safe.
+ * The admin API route that finalizes an upgrade: it irreversibly raises the cluster version, which enables features
+ * that older binaries do not support. Blocking and thread-safe.
  */
 public final class UpgradeRoute {
     public static final String PATH = "/v1/upgrade/finalize";
@@ -28,8 +28,8 @@ public final class UpgradeRoute {
     /**
      * The result of finalizing an upgrade.
      *
-     * @param clusterVersion the cluster version afterwards
-     * @param changed whether this request raised the version
+     * @param clusterVersion the cluster version after the request
+     * @param changed whether this request raised the cluster version
      */
     public record Finalized(String clusterVersion, boolean changed) {}
 

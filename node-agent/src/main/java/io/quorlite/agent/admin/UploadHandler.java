@@ -31,20 +31,23 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop.
  */
 final class UploadHandler extends ChannelInboundHandlerAdapter {
-    /** The pipeline event that is fired for each chunk, to reset the request timeout. */
+    /**
+     * The Netty user event that is fired for each chunk of an upload, so that {@link RequestTimeoutHandler} restarts
+     * its timeout.
+     */
     static final Object CHUNK_RECEIVED = new Object();
 
     private final Routes routes;
     private final HandlerThreads threads;
     private final List<HttpContent> waiting = new ArrayList<>();
-    private @Nullable Uploading uploading; // set until the connection closes
+    private @Nullable Uploading uploading; // the connection's upload, if any; stays set until the connection closes
     private boolean writing;
-    private boolean discarding; // whether to drop input after the connection's last request
+    private boolean discarding; // whether to drop further input: an upload is the last request on its connection
 
     /**
-     * An upload in progress.
+     * A file upload in progress.
      *
-     * @param access selects the thread pool that writes the file
+     * @param access the permission that the upload's route requires, which selects the thread pool that writes the file
      */
     private record Uploading(HttpRequest head, AdminCaller.Access access, Uploads.Upload upload) {}
 
@@ -74,8 +77,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Starts an upload if the request is for an upload route. Returns true if so, and the request must then not be
-     * passed on.
+     * Starts an upload if the request's route accepts a file. Returns true if the route does, in which case this method
+     * has handled the request and the caller must not pass it down the pipeline.
      */
     private boolean begin(ChannelHandlerContext ctx, HttpRequest head) {
         Routes.Match match = routes.find(head.method().name(), new QueryStringDecoder(head.uri()).path());
@@ -87,7 +90,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         if (CrossSiteRequests.isCrossSiteWrite(head.method().name(), head.headers())
                 || !RequestHandler.caller(ctx.channel()).may(access)) {
             discarding = true;
-            ctx.fireChannelRead(withBody(head, "")); // RequestHandler rejects it with the proper error
+            ctx.fireChannelRead(withBody(head, "")); // RequestHandler repeats these checks and sends the error response
             return true;
         }
         try {
@@ -165,7 +168,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         ByteBuf content = Unpooled.copiedBuffer(body, StandardCharsets.US_ASCII);
         FullHttpRequest whole = new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
         whole.headers().set(head.headers()).remove(HttpHeaderNames.EXPECT);
-        whole.headers().set(HttpHeaderNames.CONNECTION, "close"); // closing the connection deletes the file
+        // the uploaded file is deleted when the connection closes
+        whole.headers().set(HttpHeaderNames.CONNECTION, "close");
         return whole;
     }
 

@@ -22,9 +22,9 @@ final class Uploads {
     private final AtomicBoolean taken = new AtomicBoolean();
 
     /**
-     * Creates the storage.
+     * Creates the storage for uploaded files.
      *
-     * @param directory a local directory; leftovers of a crash are removed at startup
+     * @param directory the local directory for the files; files left there by a crash are removed at startup
      */
     Uploads(Path directory) {
         this.directory = directory;

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks on the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. The decision
- * is made by the quorum guard of {@code ClusterMembers}. Blocking and thread-safe.
+ * Checks on the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. This class
+ * polls {@code ClusterMembers.refusal}, which makes the decision, and converts its result to an error for operators.
+ * Blocking and thread-safe.
  */
 final class VoterGuard {
     /** The time after which a voter that does not respond counts as down. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    /** How long a response proves that a voter is alive, even while other voters are still awaited. */
+    /** The maximum age of a voter's last response to the leader for that voter to count as alive. */
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private static final long POLL_MILLIS = 50;
@@ -35,10 +36,11 @@ final class VoterGuard {
     }
 
     /**
-     * Checks that the action is safe. Only voters that respond after this call starts count, because a voter may just
-     * have been stopped, so the method polls for a while before it refuses.
+     * Throws unless a quorum remains after the action on {@code target}. A voter counts as alive only if it responds to
+     * the leader after this call starts, because it may just have been stopped. The method therefore polls until its
+     * timeout before it refuses.
      *
-     * @param forced whether the operator accepts losing the quorum; the last voter is protected regardless
+     * @param forced whether the operator accepts losing the quorum; an action on the last voter is refused regardless
      * @throws AgentException if the action is unsafe; the message names a safe alternative
      */
     void require(QuorumGuard.Action action, Member target, boolean forced) throws InterruptedException {

@@ -6,7 +6,7 @@ import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Decodes this package's system records from JSON. */
+/** Decodes the JSON system records (replicated cluster metadata) that hold the backup state and schedule. */
 final class BackupRecordJson {
     private BackupRecordJson() {}
 

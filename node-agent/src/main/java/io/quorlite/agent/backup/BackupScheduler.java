@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the cluster's scheduled backups on a background thread. If a backup is due on this member, the thread claims it
- * in the replicated {@link BackupState}, writes and verifies the file, records the result and deletes the oldest
- * backups.
+ * Takes the cluster's scheduled backups on a background thread. If it is this member's turn to take a backup, the
+ * thread first records a claim in the replicated {@link BackupState}, so that no other member starts one. It then
+ * writes and verifies the file, records the result and deletes the oldest backups.
  */
 public final class BackupScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
@@ -49,7 +49,10 @@ public final class BackupScheduler implements AutoCloseable {
     /** The maximum number of attempts to record a backup's result; the cluster may be without a leader for a while. */
     private static final int REPORT_ATTEMPTS_MAX = 30;
 
-    /** The maximum number of attempts to start a backup while a manual backup is in progress. */
+    /**
+     * The maximum number of attempts to start a scheduled backup, which is rejected while a manual backup is in
+     * progress.
+     */
     private static final int BUSY_ATTEMPTS_MAX = 20;
 
     private static final long BUSY_RETRY_SECONDS = 30;
@@ -87,7 +90,7 @@ public final class BackupScheduler implements AutoCloseable {
         BackupScheduler keeper = new BackupScheduler(store, node, staging, settings);
         keeper.thread.setDaemon(true);
         keeper.thread.start();
-        // a changed record may bring the next backup forward
+        // a change to the replicated schedule or backup state may make the next backup due earlier
         store.system().listen(() -> LockSupport.unpark(keeper.thread));
         return keeper;
     }
@@ -107,7 +110,8 @@ public final class BackupScheduler implements AutoCloseable {
             Duration left = POLL_INTERVAL_MIN;
             try {
                 if (!current) {
-                    records.sync().get(CALL_SECONDS, TimeUnit.SECONDS); // the first check must not see stale records
+                    // catch up with the cluster, so that the first check does not see a stale backup state
+                    records.sync().get(CALL_SECONDS, TimeUnit.SECONDS);
                     current = true;
                 }
                 left = backUpIfDue();
@@ -166,7 +170,8 @@ public final class BackupScheduler implements AutoCloseable {
         Failure failed = state.failure();
         UnderWay other = state.underWay();
         if (other != null && (other.member().equals(self) || !members.contains(other.member()))) {
-            other = null; // a stale claim, from this member's previous process run or from a removed member
+            // ignore a backup in progress that was started by this member before a restart, or by a removed member
+            other = null;
         }
         return new Elapsed(
                 Duration.ofNanos(nanos - startNanos),
@@ -211,7 +216,7 @@ public final class BackupScheduler implements AutoCloseable {
     private static void prune(ScheduledFiles files, int keep, Path newest) {
         try {
             files.prune(keep, newest);
-        } catch (IOException | RuntimeException e) { // the new backup still succeeded
+        } catch (IOException | RuntimeException e) { // the new backup succeeded even if old ones cannot be deleted
             LOG.warn("cannot delete old backups in the directory of {}: {}", newest, ErrorTranslator.describe(e));
         }
     }
@@ -257,7 +262,8 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     /**
-     * Records a failed attempt in the cluster's state. Logs a warning only if the error differs from the previous one.
+     * Records a failed backup attempt in the replicated {@link BackupState}. Logs a warning only if the error differs
+     * from that of the previous attempt.
      */
     private void failed(String self, BackupSettings own, Exception e) throws InterruptedException {
         String described = ErrorTranslator.describe(e).replaceAll("\\p{Cntrl}", "?");
@@ -283,8 +289,8 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     /**
-     * Releases this member's claim on the backup at shutdown, so that other members need not wait for the claim to time
-     * out.
+     * Clears this member's "backup in progress" marker in the replicated {@link BackupState} at shutdown, so that other
+     * members need not wait for the marker to time out before they take a backup.
      */
     private void releaseClaim(String self) throws InterruptedException {
         var unusedFlag = Thread.interrupted();

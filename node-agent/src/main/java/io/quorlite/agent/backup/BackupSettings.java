@@ -26,7 +26,10 @@ public record BackupSettings(
         int keep,
         Path directory,
         @Nullable Path passphraseFile) {
-    /** The minimum interval. With a shorter one, a backup would hardly finish before the next is due. */
+    /**
+     * The minimum interval between scheduled backups. With a shorter interval, a backup would hardly finish before the
+     * next is due.
+     */
     public static final Duration EVERY_MIN = Duration.ofSeconds(5);
 
     public static final Duration EVERY_MAX = Duration.ofDays(366);
@@ -76,7 +79,7 @@ public record BackupSettings(
         return every.compareTo(EVERY_MIN) >= 0 && every.compareTo(EVERY_MAX) <= 0;
     }
 
-    /** Returns the schedule that applies if no cluster-wide schedule is set. */
+    /** Returns the backup schedule from this node's configuration, which applies if no cluster-wide schedule is set. */
     public ClusterSchedule schedule() {
         return new ClusterSchedule(true, every.toMillis(), keep);
     }

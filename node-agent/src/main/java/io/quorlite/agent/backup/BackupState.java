@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of the cluster's scheduled backups. It is a system record, so that any member can report it and
- * no two members start the same backup.
+ * The state of the cluster's scheduled backups. It is a system record (replicated cluster metadata), so that any member
+ * can report it and no two members start the same backup.
  *
  * @param last the latest successful backup; null if there is none
  * @param failure the failure of the latest attempt; null if it succeeded or there was no attempt
@@ -39,15 +39,15 @@ public record BackupState(
     public record Failure(String member, String node, String problem, int count, long atMillis) {}
 
     /**
-     * A member's claim on the backup in progress.
+     * The marker that a member has started a scheduled backup, which keeps other members from starting one.
      *
      * @param sinceMillis the start time, in milliseconds since the epoch
      */
     public record UnderWay(String member, long sinceMillis) {}
 
     /**
-     * Decodes the record. Returns {@link #NONE} if it is missing or unreadable, for example because a later version
-     * wrote it.
+     * Decodes the backup state from its system record. Returns {@link #NONE} if the record is missing or unreadable,
+     * for example because a later version wrote it.
      */
     public static BackupState of(Optional<SystemRecord> stored) {
         return BackupRecordJson.read(stored, BackupState.class).orElse(NONE);

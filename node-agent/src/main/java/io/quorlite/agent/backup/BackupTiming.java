@@ -12,17 +12,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupTiming {
     /**
-     * The upper limit of the step, which is the delay after a node starts. Members of successive priorities are half a
-     * step apart.
+     * The upper limit of the startup delay: the time after a node starts before it may take a backup. Half of that
+     * delay separates the start times of members with successive {@link Priority} values.
      */
     private static final Duration STEP_MAX = Duration.ofMinutes(10);
 
-    /** The number of steps per backup interval: a twelve-hour interval gives a ten-minute step. */
+    /**
+     * The backup interval divided by this number gives the startup delay, before which a newly started node takes no
+     * backup: ten minutes for a twelve-hour interval.
+     */
     private static final int STEPS = 72;
 
     /**
-     * The minimum delay between priorities, so that the preferred member has time to start even if the interval is
-     * short.
+     * The minimum time by which a member waits longer than one with the next higher {@link Priority}, so that the
+     * preferred member has time to start the backup even if the interval is short.
      */
     private static final Duration FAILOVER_DELAY_MIN = Duration.ofSeconds(3);
 
@@ -42,10 +45,12 @@ final class BackupTiming {
     }
 
     /**
-     * The time elapsed since several events, by this member's monotonic clock. A component is null if its event has not
-     * occurred.
+     * The time elapsed since the events that determine when the next backup is due, by this member's monotonic clock. A
+     * component is null if its event has not occurred.
      *
      * @param start since this node started
+     * @param success since the cluster's last successful backup
+     * @param failure since the last failed attempt
      * @param othersStart since another member started a backup that it has not finished
      */
     record Elapsed(
@@ -55,7 +60,7 @@ final class BackupTiming {
             @Nullable Duration othersStart) {}
 
     /**
-     * Returns the priority of member {@code self}.
+     * Returns the priority of member {@code self} for taking the next scheduled backup.
      *
      * @param members the IDs of all members
      */
@@ -90,8 +95,8 @@ final class BackupTiming {
     }
 
     /**
-     * Returns the retry backoff. For a twelve-hour interval it starts at one minute and doubles with each failure, up
-     * to one hour.
+     * Returns the delay before a failed backup is retried. For a twelve-hour backup interval, the delay starts at one
+     * minute and doubles with each failure, up to one hour.
      */
     static Duration retryBackoff(Duration every, int failures) {
         Duration first = every.dividedBy(10L * STEPS);
@@ -109,9 +114,10 @@ final class BackupTiming {
     }
 
     /**
-     * Tracks the age of an event in a replicated record by the local monotonic clock. A change observed while this
-     * member runs counts as having happened at that moment. Only the first observation relies on the writer's wall
-     * clock. Not thread-safe.
+     * Measures the age of an event in the replicated {@link BackupState}, such as the last successful backup, with the
+     * local monotonic clock. An event that appears while this member runs is dated to the moment when it is first seen.
+     * Only an event that is already present at the first call is dated by the wall clock of the member that recorded
+     * it. Not thread-safe.
      */
     static final class AgeTracker {
         private boolean looked;
@@ -119,10 +125,11 @@ final class BackupTiming {
         private long atNanos;
 
         /**
-         * Returns the age of the event, or null if {@code what} is null.
+         * Returns the age of the event {@code what}, or null if {@code what} is null.
          *
-         * @param what the event; a value that is not equal to the previous one is a new event
-         * @param wroteMillis the time of the event, by the writer's wall clock
+         * @param what the recorded event, such as the last successful backup; a value that differs from that of the
+         *     previous call is a new event
+         * @param wroteMillis the time of the event, by the wall clock of the member that recorded it
          */
         @Nullable Duration age(@Nullable Object what, long wroteMillis, long nowMillis, long nowNanos) {
             if (!looked || !Objects.equals(seen, what)) {

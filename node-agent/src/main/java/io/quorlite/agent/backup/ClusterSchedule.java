@@ -6,8 +6,8 @@ import io.quorlite.system.SystemRecord;
 import java.util.Optional;
 
 /**
- * The cluster-wide backup interval and retention count, set by a command and stored as a system record. Without this
- * record, each node uses its own configuration.
+ * The cluster-wide backup interval and retention count, which an operator sets with a command. It is stored as a system
+ * record (replicated cluster metadata). Without this record, each node uses its own configuration.
  */
 public record ClusterSchedule(boolean on, long everyMillis, int keep) {
     public static final String RECORD = "backup/schedule";

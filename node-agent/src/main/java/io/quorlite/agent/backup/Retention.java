@@ -9,14 +9,20 @@ import java.util.List;
 
 /** The retention policy: selects which of a cluster's old backups to delete. Pure. */
 public final class Retention {
-    /** Orders by revision first, because wall clocks may have been wrong. */
+    /**
+     * Orders backups from newest to oldest: by revision, and only then by creation time, because wall clocks may have
+     * been wrong.
+     */
     private static final Comparator<Stored> NEWEST_FIRST = Comparator.comparing(
                     Stored::backup, Comparator.comparingLong(Backup::revision).thenComparing(Backup::created))
             .reversed();
 
     private Retention() {}
 
-    /** A backup file and its metadata. Corrupt files are not represented, so they are neither counted nor deleted. */
+    /**
+     * A backup file and its metadata. A corrupt file gets no {@code Stored} instance, so retention neither counts nor
+     * deletes it.
+     */
     public record Stored(Path file, Backup backup) {}
 
     public static List<Stored> newestFirst(Collection<Stored> stored) {

@@ -30,8 +30,8 @@ public final class Addresses {
     }
 
     /**
-     * Refuses a non-loopback address for plaintext traffic. A host name is accepted only if all its addresses are
-     * loopback.
+     * Throws unless {@code address} is a loopback address, as it must be for traffic without TLS. A host name is
+     * accepted only if all its addresses are loopback.
      */
     public static void requireLoopback(String option, PeerAddress address) {
         try {
@@ -75,6 +75,9 @@ public final class Addresses {
         return peers;
     }
 
-    /** A member in {@code --initial-cluster}. Its ID is derived from the whole list. */
+    /**
+     * The name and peer address of one member in the {@code --initial-cluster} list. The member's ID is derived from
+     * the entire list.
+     */
     public record NamedPeer(String name, PeerAddress address) {}
 }

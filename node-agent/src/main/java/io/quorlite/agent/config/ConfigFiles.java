@@ -35,10 +35,13 @@ public final class ConfigFiles {
 
     private ConfigFiles() {}
 
-    /** Returns {@code file}, if it exists, and its drop-ins. Later files override earlier ones. */
+    /**
+     * Returns the configuration files to read, in order: {@code file}, if it exists, and then the YAML files in the
+     * sibling directory {@code config.d}, by name. Later files override earlier ones.
+     */
     static List<Path> of(Path file) {
         List<Path> files = new ArrayList<>();
-        if (!Files.notExists(file)) { // an inaccessible file fails later, when it is read
+        if (!Files.notExists(file)) { // keep a file that is inaccessible, so that reading it reports the error
             files.add(file);
         }
         Path dropIns = file.resolveSibling("config.d");
@@ -118,12 +121,18 @@ public final class ConfigFiles {
                 "");
     }
 
-    /** Returns the drop-in file that {@code config set} writes, so that manually edited files stay untouched. */
+    /**
+     * Returns the file in {@code config.d} to which {@code node-agent config set} writes, so that the command never
+     * modifies manually edited files.
+     */
     public static Path dropInOfSet(Path file) {
         return file.resolveSibling("config.d").resolve("90-set.yaml");
     }
 
-    /** Merges {@code values} into the drop-in file of {@code config set}. */
+    /**
+     * Merges {@code values} into the file in {@code config.d} that holds the settings made with
+     * {@code node-agent config set}.
+     */
     public static void set(Path file, Map<Key, String> values) throws IOException {
         Path dropIn = dropInOfSet(file);
         Files.createDirectories(dropIn.toAbsolutePath().getParent());
@@ -136,9 +145,9 @@ public final class ConfigFiles {
     }
 
     /**
-     * Returns the key with the given path.
+     * Returns the configuration key with the given dot-separated path.
      *
-     * @throws AgentException if there is none; the message suggests the closest key
+     * @throws AgentException if there is no such key; the message suggests the most similar key
      */
     public static Key key(String path) {
         return Key.ofPath(path).orElseThrow(() -> unknown("config set", path));
@@ -154,7 +163,7 @@ public final class ConfigFiles {
             } else {
                 Object section = document.computeIfAbsent(
                         key.path().substring(0, dot), name -> new java.util.LinkedHashMap<String, Object>());
-                @SuppressWarnings("unchecked") // created just above
+                @SuppressWarnings("unchecked") // a section is always the map that computeIfAbsent creates above
                 Map<String, Object> entries = (Map<String, Object>) section;
                 entries.put(key.path().substring(dot + 1), value(key, text));
             }

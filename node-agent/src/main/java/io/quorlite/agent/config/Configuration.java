@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** All settings of a node, each with its origin. Immutable. Values are validated when they are read. */
+/**
+ * All settings of a node, each with its origin (option, environment variable, file or default). Immutable. A value is
+ * validated when a getter parses it, not when the configuration is loaded.
+ */
 public final class Configuration {
     public static final String API_VERSION = "node-agent/v1";
     /** The name of the configuration file in the data directory. */
@@ -24,12 +27,11 @@ public final class Configuration {
     }
 
     /**
-     * Loads the configuration. In descending precedence, the sources are: options, environment, drop-ins (later names
-     * first), the file, and defaults.
+     * Loads the configuration. In descending precedence, the sources are: command-line options, environment variables,
+     * the files in {@code config.d} (later names first), the main file, and defaults.
      *
      * @param options the settings from the command line
-     * @param file the configuration file, which need not exist; its drop-ins are in the sibling directory
-     *     {@code config.d}
+     * @param file the main configuration file, which need not exist; {@code config.d} is in the same directory
      * @throws AgentException if a file is unreadable or has an unknown key
      */
     public static Configuration load(Map<Key, String> options, Map<String, String> environment, Path file) {

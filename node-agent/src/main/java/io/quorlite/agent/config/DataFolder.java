@@ -33,7 +33,7 @@ public record DataFolder(Path root) {
     /** The longest Unix socket path on Linux. */
     private static final int SOCKET_PATH_BYTES_MAX = 107;
 
-    /** The directory of {@code run} if none is named, relative to the working directory. */
+    /** The data directory that {@code node-agent run} uses if none is specified, relative to the working directory. */
     public static final Path RUN_DEFAULT = Path.of("data");
 
     public DataFolder {
@@ -41,8 +41,8 @@ public record DataFolder(Path root) {
     }
 
     /**
-     * Returns the default data directory: the one in the environment, or else the system's for root and a per-user one
-     * for others.
+     * Returns the default data directory: {@code NODE_AGENT_DATA_DIR} if it is set, otherwise
+     * {@code /var/lib/node-agent} for root and {@code ~/.local/share/node-agent} for other users.
      */
     public static DataFolder byDefault(Map<String, String> environment) {
         String named = environment.get(Key.DATA_DIR.variable());
@@ -56,8 +56,9 @@ public record DataFolder(Path root) {
     }
 
     /**
-     * Returns the directory of a command that addresses an existing node and names none. If the default directory has no node, and this
-     * user's {@code run} is serving from {@link #RUN_DEFAULT}, the command means that node.
+     * Returns the data directory for a command that operates on an existing node and has no {@code --data-dir}. This is
+     * normally {@link #byDefault}. It is {@link #RUN_DEFAULT} instead if the environment names no directory, the
+     * default directory has no node, and this user's {@code node-agent run} has a PID file in {@link #RUN_DEFAULT}.
      */
     public static DataFolder ofExistingNode(Map<String, String> environment) {
         boolean named = !environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank();
@@ -117,7 +118,10 @@ public record DataFolder(Path root) {
         return root.resolve("node.log");
     }
 
-    /** Returns the directory for the launcher's class cache, for a service that can write nowhere else. */
+    /**
+     * Returns the directory in which the launcher script caches the JVM's CDS archive if the node runs as a service
+     * that may write only to its data directory.
+     */
     public Path cache() {
         return root.resolve("cache");
     }
@@ -127,7 +131,7 @@ public record DataFolder(Path root) {
         return root.resolve("staging");
     }
 
-    /** Returns the directory with the state of an upgrade that is not finalized yet. */
+    /** Returns the directory that holds the progress and rollback data of an upgrade until the upgrade is finalized. */
     public Path upgrade() {
         return root.resolve("upgrade");
     }
@@ -184,7 +188,10 @@ public record DataFolder(Path root) {
         return Files.exists(root.resolve("identity")) || Files.exists(root.resolve("raft"));
     }
 
-    /** Returns the hexadecimal ID of the data's cluster, or empty if there is no data. */
+    /**
+     * Returns the ID, in hexadecimal, of the cluster that the data in this directory belongs to, or empty if there is
+     * no data.
+     */
     public Optional<String> clusterId() throws IOException {
         Path identity = root.resolve("identity");
         if (!Files.exists(identity)) {
@@ -197,7 +204,10 @@ public record DataFolder(Path root) {
                 .findFirst();
     }
 
-    /** Returns a socket's path: in the data directory if the path is short enough, otherwise in {@link #fallbackSocketDirectory}. */
+    /**
+     * Returns the path of the node's Unix socket {@code name}. The socket is in the data directory, unless that path
+     * would exceed the length limit for sockets; it is then in {@link #fallbackSocketDirectory}.
+     */
     private Path socket(String name) {
         Path path = run().resolve(name);
         if (path.toString().getBytes(StandardCharsets.UTF_8).length <= SOCKET_PATH_BYTES_MAX) {
@@ -213,12 +223,18 @@ public record DataFolder(Path root) {
         return brief;
     }
 
-    /** Returns the fallback directory for sockets, which is derived from a hash of the data directory's path. */
+    /**
+     * Returns the temporary directory that holds the node's Unix sockets if the data directory's path is too long for a
+     * socket. Its name contains a hash of the data directory's path.
+     */
     public Path fallbackSocketDirectory() {
         return Path.of(System.getProperty("java.io.tmpdir"), "node-agent-" + digest());
     }
 
-    /** Returns the fallback directory for sockets, which the caller must make private, or null if it is not needed. */
+    /**
+     * Returns the temporary directory that holds the node's Unix sockets, or null if the sockets are in the data
+     * directory. The caller must restrict the temporary directory's permissions.
+     */
     public @Nullable Path fallbackSocketDirectoryIfNeeded() {
         return adminSocket().startsWith(run()) ? null : fallbackSocketDirectory();
     }

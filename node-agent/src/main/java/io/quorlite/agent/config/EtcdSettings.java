@@ -65,9 +65,10 @@ public final class EtcdSettings {
     private EtcdSettings() {}
 
     /**
-     * Returns the hint for an etcd setting that the agent does not have, or empty for other names.
+     * If {@code name} is an etcd setting that node-agent does not have, returns a hint on what to use instead;
+     * otherwise returns empty.
      *
-     * @param name an option, optionally with its value, or a configuration key
+     * @param name a command-line option, optionally with its value, or a configuration key
      */
     public static Optional<String> counterpart(String name) {
         String bare = name.split("=", 2)[0].replaceFirst("^-+", "").replaceFirst("^experimental-", "");

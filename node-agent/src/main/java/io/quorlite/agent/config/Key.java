@@ -130,12 +130,15 @@ public enum Key {
         return path;
     }
 
-    /** Returns the command-line option of {@code run}, or an empty string if there is none. */
+    /** Returns the option of {@code node-agent run} that sets this key, or an empty string if there is none. */
     public String option() {
         return option;
     }
 
-    /** Returns the environment variable's name, which is derived from the option or else from the path. */
+    /**
+     * Returns the name of the environment variable that sets this key. The name is derived from the command-line option
+     * or, if there is none, from the path in the configuration file.
+     */
     public String variable() {
         String words = option.isEmpty() ? path.replaceAll("([a-z])([A-Z])", "$1-$2") : option.substring(2);
         return "NODE_AGENT_" + words.replace('-', '_').replace('.', '_').toUpperCase(Locale.ROOT);

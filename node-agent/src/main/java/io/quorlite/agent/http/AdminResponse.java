@@ -53,9 +53,10 @@ public record AdminResponse(int status, String body) {
     @FunctionalInterface
     public interface Receiver {
         /**
-         * Consumes the body.
+         * Consumes the response body.
          *
-         * @throws IOException only if {@code body} cannot be read; local failures must use another exception
+         * @throws IOException only if {@code body} cannot be read; report other failures, such as a full local disk,
+         *     with an unchecked exception
          */
         void receive(InputStream body, long length) throws IOException;
     }
@@ -65,9 +66,10 @@ public record AdminResponse(int status, String body) {
         long length();
 
         /**
-         * Writes the body.
+         * Writes the request body.
          *
-         * @throws IOException only if {@code out} cannot be written; local failures must use another exception
+         * @throws IOException only if {@code out} cannot be written; report other failures, such as an unreadable local
+         *     file, with an unchecked exception
          */
         void send(OutputStream out) throws IOException;
     }
@@ -185,7 +187,10 @@ public record AdminResponse(int status, String body) {
         return status / 100 == 2;
     }
 
-    /** Returns the error in the body, or empty if the body is not a node's error. */
+    /**
+     * Parses the body as an {@link ErrorReply} and converts it to an exception. Returns empty if the body is not in
+     * that format.
+     */
     public Optional<AgentException> error() {
         try {
             ErrorReply error = Json.read(body, ErrorReply.class);
@@ -242,7 +247,8 @@ public record AdminResponse(int status, String body) {
             }
             head.write(next);
             if (head.size() <= START.length() && next != START.charAt(head.size() - 1)) {
-                throw new NotHttpException(); // fail early: the header terminator may never come
+                // fail early: a server that does not speak HTTP may never send the blank line that ends the headers
+                throw new NotHttpException();
             }
             ends = next == (ends % 2 == 0 ? '\r' : '\n') ? ends + 1 : next == '\r' ? 1 : 0;
         }

@@ -47,7 +47,10 @@ public final class Connections {
         }
     }
 
-    /** Returns a short description of a connection failure, as {@code status} shows it. */
+    /**
+     * Returns a short description of a connection failure, such as "connection refused", for error messages and
+     * {@code node-agent status}.
+     */
     public static String reason(Throwable e) {
         if (e instanceof SocketTimeoutException) {
             return "timeout";

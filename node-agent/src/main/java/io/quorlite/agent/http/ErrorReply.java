@@ -4,14 +4,17 @@ import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON form of an error, which the admin API and the commands share. */
+/** The JSON form of an error, used both in admin API responses and in the machine-readable output of CLI commands. */
 public record ErrorReply(
         String kind,
         String code,
         int exitCode,
         String message,
         @Nullable String hint) {
-    /** Returns whether a parsed body has the fields that a node's error always has. */
+    /**
+     * Returns whether {@code code} and {@code message} are present. They are null if the parsed JSON was not an error
+     * response from a node.
+     */
     boolean isValid() {
         return code != null && message != null;
     }

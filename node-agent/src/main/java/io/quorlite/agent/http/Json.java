@@ -8,7 +8,10 @@ import com.google.gson.LongSerializationPolicy;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
 
-/** The JSON encoding of the admin API and the commands. 64-bit integers are strings, and null fields are omitted. */
+/**
+ * The JSON encoding for the admin API and for the output of CLI commands. 64-bit integers are encoded as strings, and
+ * null fields are omitted.
+ */
 public final class Json {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()

@@ -38,8 +38,8 @@ public record DirectoryFacts(DataFolder folder) {
     }
 
     /**
-     * Collects paths, including directories that cannot be read because they belong to root (like {@code lost+found})
-     * or were just deleted.
+     * A file visitor that collects the paths below a directory. It also lists directories that it cannot read, because
+     * they belong to root (like {@code lost+found}) or were just deleted.
      */
     private static final class PathCollector extends SimpleFileVisitor<Path> {
         private final Path root;

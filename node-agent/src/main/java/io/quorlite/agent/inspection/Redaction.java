@@ -4,18 +4,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Redacts text that looks like a secret. The collected data should contain no secrets; this guards against text that
- * other software wrote to a log, such as a full command line.
+ * Redacts anything that looks like a secret from the text files of a support bundle. Those files should contain no
+ * secrets; this class guards against text that other software wrote to a log, such as a full command line.
  */
 final class Redaction {
     private static final String LEFT_OUT = "[redacted]";
 
-    /** A private key in PEM, also one whose end is missing. */
+    /** Matches a private key in PEM format, even if its END line is missing. */
     private static final Pattern KEY = Pattern.compile(
             "-----BEGIN [A-Z ]*PRIVATE KEY-----[A-Za-z0-9+/=\\s\\\\]*(-----END [A-Z ]*PRIVATE KEY-----)?");
     /**
-     * A join token in its compact form. {@code PLAIN_TOKEN} matches the plain form, whose token ID is not secret and is
-     * preserved.
+     * Matches a join token in its compact form, which starts with {@code nat1_}. {@code PLAIN_TOKEN} matches the other
+     * form, {@code host:port/id.secret/sha256:…}, of which only the secret is redacted.
      */
     private static final Pattern TOKEN = Pattern.compile("nat1_[A-Za-z0-9_-]+");
 

@@ -39,24 +39,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits joining nodes on the leader. All {@link Preconditions} are checked before anything changes. One transaction
- * then consumes a use of the token and records the node's certificate, join deadline and requested role. A node that
- * retries with the same token and key, after a lost response or a leader change, gets the same member ID.
+ * Processes join requests on the leader. All {@link Preconditions} are checked before anything changes. One transaction
+ * then consumes a use of the join token and records the node's certificate, join deadline and requested role. A node
+ * that retries with the same token and public key, after a lost response or a leader change, gets the same member ID.
  *
- * <p>{@link JoinReconciler} adds the node to the Raft group once it runs, and rolls back joins that do not complete.
- * Thread-safe; {@link #admit} blocks.
+ * <p>{@link JoinReconciler} adds the node to the Raft group once the node is running, and rolls back joins that do not
+ * complete. Thread-safe; {@link #admit} blocks.
  */
 public final class Admissions {
-    /** How long after using its token a node that is already a member may repeat its join request. */
+    /**
+     * How long after using its join token a node may repeat its join request and get the same member ID, even though it
+     * has become a member meanwhile.
+     */
     static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
 
     /**
-     * A record that every admission writes. Of two concurrent admissions, one therefore conflicts, retries, and sees
-     * the other's name and address.
+     * The name of a system record that every accepted join request updates conditionally. If two nodes join
+     * concurrently, one update therefore conflicts; that request is checked again, and then sees the other node's name
+     * and address.
      */
     private static final String CONFLICT_RECORD = "joining-turn";
 
-    /** Added to the joining node's own timeout, to allow for a response in flight. */
+    /**
+     * The time that is added to a joining node's own timeout to get the deadline at which its join is rolled back. It
+     * allows for a response in flight.
+     */
     private static final long GRACE_MILLIS = 15_000;
 
     private static final int ATTEMPTS_MAX = 5;
@@ -76,9 +83,10 @@ public final class Admissions {
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * The settings for admissions.
+     * The cluster's parameters for accepting join requests.
      *
-     * @param lifetime the validity period of issued certificates
+     * @param version the binary version of this node
+     * @param lifetime the validity period of the certificates issued to joining nodes
      */
     public record Settings(long clusterId, String version, Duration lifetime) {}
 
@@ -149,9 +157,10 @@ public final class Admissions {
     }
 
     /**
-     * Makes one attempt to admit the node.
+     * Checks a join request and tries once to commit it.
      *
-     * @return null if a concurrent change conflicted, so that all checks must be repeated
+     * @return the response for the joining node, or null if the commit conflicted with a concurrent change and all
+     *     checks must be repeated
      */
     private @Nullable JoinGrant attempt(CheckedRequest request, String from, long nowNanos) {
         long turn = records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
@@ -177,8 +186,8 @@ public final class Admissions {
         }
         List<Condition> conditions = new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, turn), token.unchanged()));
         if (isOlder(request.version())) {
-            // Otherwise a concurrent upgrade finalization might enable features that the joining node does not
-            // understand.
+            // Make this join conflict with a concurrent upgrade finalization, which might enable features that the
+            // older joining node does not understand.
             conditions.add(version.unchanged());
             changes.add(ClusterVersion.interrupted());
         }
@@ -211,8 +220,8 @@ public final class Admissions {
     }
 
     /**
-     * Returns the member that an operator pre-registered at this peer address with etcd's tools, unless its
-     * certificates have since been revoked.
+     * Returns the member that an operator pre-registered with {@code etcdctl member add} at the joining node's peer
+     * address. Returns empty if there is none, or if that member's certificates have since been revoked.
      */
     private Optional<ExpectedMember> expected(CheckedRequest request) {
         Revocations revocations = new Revocations(records, clock);

@@ -18,7 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A join request whose fields are all well-formed. It may still be rejected.
+ * A join request whose fields have been validated as well-formed. Its token has not been verified yet, so the request
+ * may still be rejected.
  *
  * @param keyHash the hash of the joining node's public key; the node has proved that it holds the private key
  */
@@ -103,7 +104,10 @@ record CheckedRequest(
         return given;
     }
 
-    /** Validates that a failure domain is a single short line, because attributes are stored one per line. */
+    /**
+     * Validates that a failure domain is short and has no control characters, because a member's attributes are stored
+     * as text with one attribute per line.
+     */
     private static String line(String value) {
         if (value.length() > TEXT_LENGTH_MAX || value.chars().anyMatch(c -> c < ' ')) {
             throw new IllegalArgumentException(

@@ -3,7 +3,7 @@ package io.quorlite.agent.join;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
 
-/** The cluster state that admission needs in addition to system records and membership. Thread-safe; does not block. */
+/** The Raft status and data size that the leader needs to process join requests. Thread-safe; does not block. */
 public interface ClusterState {
     /** Returns this member's ID. */
     long memberId();

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits for datastore operations with a timeout and converts their failures to user-facing errors. */
 final class Commits {
-    /** Longer than the datastore's own timeout for reporting an unknown outcome. */
+    /**
+     * The maximum wait for a datastore operation. It is longer than the datastore's own timeout, so that the datastore
+     * normally reports an unknown outcome first.
+     */
     private static final long MILLIS_MAX = 30_000;
 
     private Commits() {}

@@ -50,7 +50,7 @@ final class Endpoints {
         this.clock = clock;
     }
 
-    /** A verified connection. */
+    /** A TLS connection to a member whose certificate has been verified against the join token. */
     record Connected(PeerAddress endpoint, SSLSocket socket) implements AutoCloseable {
         @Override
         public void close() throws IOException {
@@ -63,10 +63,10 @@ final class Endpoints {
             @Nullable Connected connected, @Nullable AgentException refusal) {}
 
     /**
-     * Returns the first verified connection.
+     * Connects to the join token's endpoints, and returns the first connection whose server certificate is verified.
      *
-     * @throws AgentException if no endpoint was reachable or passed verification; a verification failure is reported in
-     *     preference. No request has been sent in either case.
+     * @throws AgentException if no endpoint was reachable and passed verification; if any endpoint failed verification,
+     *     that error is reported. No request has been sent in either case.
      */
     Connected connect(Duration timeout) {
         BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
@@ -101,7 +101,7 @@ final class Endpoints {
         throw mostRelevantError(refusals);
     }
 
-    /** Runs each connection attempt on its own thread and closes all connections except the first. */
+    /** Runs each connection attempt on its own thread, and closes the connections that the caller does not use. */
     private final class Connecting {
         private final BlockingQueue<Attempt> attempts;
         private boolean over;
@@ -124,7 +124,10 @@ final class Endpoints {
             }
         }
 
-        /** Closes the queued connections, and makes attempts still in progress close theirs on completion. */
+        /**
+         * Closes the established connections that the caller did not take. Attempts that are still in progress will
+         * close their connections when they complete.
+         */
         synchronized void closeLosers() {
             over = true;
             attempts.forEach(Endpoints::closeQuietly);

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The joining node's side of the join protocol. It finds a member and verifies its certificate before sending the
- * token's secret. If the response is lost or the cluster has no leader, it retries until the timeout with the same key,
- * by which the cluster recognizes the node. Blocks.
+ * The joining node's side of the join protocol. It connects to a member and verifies the member's certificate before
+ * sending the token's secret. If the response is lost or the cluster has no leader, it retries until the timeout. Each
+ * retry has the same public key, so that the cluster recognizes the node. The methods block.
  */
 public final class JoinExchange {
     private static final long RETRY_MILLIS = 500;
@@ -32,9 +32,9 @@ public final class JoinExchange {
     private final Consumer<PeerAddress> reached;
 
     /**
-     * Creates an exchange.
+     * Creates the client for one join.
      *
-     * @param reached called with the verified member's address before anything is sent
+     * @param reached called with a member's address after its certificate is verified and before the request is sent
      */
     public JoinExchange(JoinToken token, InstantSource clock, Consumer<PeerAddress> reached) {
         this.token = token;
@@ -65,8 +65,8 @@ public final class JoinExchange {
                 refusal = e;
             }
             unknown = refusal.exitCode() == ExitCode.TIMEOUT ? refusal : unknown;
-            // After an unknown outcome, keep retrying if the member becomes unreachable: it may already have admitted
-            // this node.
+            // If an earlier attempt had an unknown outcome, keep retrying even though no member is reachable now: the
+            // cluster may already have admitted this node.
             boolean again = refusal.exitCode() == ExitCode.TIMEOUT
                     || refusal.exitCode() == ExitCode.NO_LEADER
                     || refusal.code().equals("BUSY") // conflict with other nodes that are joining concurrently
@@ -82,8 +82,8 @@ public final class JoinExchange {
     }
 
     /**
-     * Returns a "token expired" error if the token has expired by the local clock. Used only if no member is reachable,
-     * because the cluster's clock is authoritative and this host's may be ahead.
+     * Returns a "token expired" error if the join token has expired by this host's clock, otherwise empty. Called only
+     * if no member is reachable, because otherwise the cluster's clock decides, and this host's clock may be ahead.
      */
     private Optional<AgentException> expired() {
         Instant now = clock.instant();

@@ -18,7 +18,7 @@ import java.util.List;
  * @param memberId the new member's ID, as 16 hexadecimal digits
  * @param certificate the new member's certificate and its CA's certificate, in PEM
  * @param authorities the CAs to trust, in PEM
- * @param keyEncryptionKey the key that members store in {@code pki/kek}
+ * @param keyEncryptionKey the key that decrypts the CA's private key; each member stores it in {@code pki/kek}
  * @param version the version of the responding member
  */
 public record JoinGrant(

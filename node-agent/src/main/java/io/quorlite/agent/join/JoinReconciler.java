@@ -27,13 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes or rolls back pending joins. Acts only on the current leader, on a background thread.
+ * Completes or rolls back the joins of nodes whose join request was accepted. Acts only on the current leader, on a
+ * background thread.
  *
  * <ul>
- *   <li>An admitted node is added to the Raft group as a learner as soon as it responds.
- *   <li>Its join record is deleted once it has been assigned its first role.
- *   <li>If the deadline passes first, the node is removed and its use of the token is refunded, so that no half-joined
- *       member remains.
+ *   <li>The node is added to the Raft group as a learner as soon as it responds.
+ *   <li>Its {@link PendingJoin} record is deleted once the node has been assigned a role (voter, standby or spare).
+ *   <li>If the join's deadline passes first, the node is removed, so that no half-joined member remains, and its join
+ *       no longer counts against the token's number of uses.
  * </ul>
  */
 public final class JoinReconciler implements AutoCloseable {
@@ -88,7 +89,10 @@ public final class JoinReconciler implements AutoCloseable {
         }
     }
 
-    /** Advances each pending join by one step: adds, completes or rolls back the node. */
+    /**
+     * Advances each pending join by one step: adds the node to the Raft group as a learner, marks the join as complete,
+     * or rolls it back after its deadline.
+     */
     void reconcile() {
         List<SystemRecord> onTheirWay = records.list(PendingJoin.RECORDS);
         if (onTheirWay.isEmpty() || state.leaderId() != state.memberId()) {
@@ -150,8 +154,8 @@ public final class JoinReconciler implements AutoCloseable {
     }
 
     /**
-     * Rolls back a join. Removes the node from the Raft group first, because its records must exist as long as it is a
-     * member.
+     * Rolls back a join that missed its deadline. Removes the node from the Raft group before deleting its join and
+     * attribute records, because those must exist as long as the node is a member.
      */
     private void rollBack(SystemRecord found, PendingJoin joining, boolean inGroup) {
         addAttempts.remove(joining.id());

@@ -31,8 +31,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's join tokens. They are stored in replicated system records, so any member can create and verify them.
- * Only a hash of each secret is stored. Methods that write block until the commit completes. Thread-safe.
+ * Creates, verifies and revokes the cluster's join tokens. They are stored in the replicated cluster metadata, so any
+ * member can create and verify them. Only a hash of each secret is stored. Methods that write block until the commit
+ * completes. Thread-safe.
  */
 public final class JoinTokens {
     public static final Duration TTL = Duration.ofHours(1);
@@ -40,7 +41,7 @@ public final class JoinTokens {
 
     private static final Duration TTL_MAX = Duration.ofDays(366);
     private static final int TOKENS_MAX = 256;
-    /** How long an expired token stays listed. */
+    /** How long an expired token is kept, and shown by {@code node-agent token list}, before it may be deleted. */
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(7);
 
     private static final int TEXT_LENGTH_MAX = 200;
@@ -59,11 +60,12 @@ public final class JoinTokens {
     }
 
     /**
-     * The parameters of a new token.
+     * The parameters of a new join token.
      *
      * @param role the role for nodes that join with the token; null to let the cluster choose
      * @param name the only node name allowed to join with the token; null for any
-     * @param madeBy the ID of the member that owns the token; revoking that member also revokes the token. 0 for none
+     * @param madeBy the ID of the member on which, or with whose certificate, the token is created, or 0 for none;
+     *     revoking that member's certificates also revokes the token
      */
     public record CreateRequest(
             Duration ttl,
@@ -107,9 +109,10 @@ public final class JoinTokens {
     }
 
     /**
-     * Creates a token. The returned value holds the only copy of its secret.
+     * Creates a join token. The returned value holds the only copy of its secret.
      *
-     * @param endpoints the members' admin addresses, nearest first; those beyond the token's limit are dropped
+     * @param endpoints the members' admin API addresses, in the order in which a joining node should try them; only the
+     *     first {@code JoinToken.ENDPOINTS_MAX} are used
      */
     public JoinToken create(CreateRequest wish, List<PeerAddress> endpoints) {
         if (endpoints.isEmpty()) {
@@ -177,8 +180,8 @@ public final class JoinTokens {
     }
 
     /**
-     * Decodes a token. The token counts as revoked if the member that created it is revoked, so that a removed member
-     * cannot admit other nodes.
+     * Decodes a stored token. The token counts as revoked if the certificates of the member that created it are
+     * revoked, so that a removed member's tokens cannot be used to join.
      */
     private TokenRecord read(SystemRecord found) {
         TokenRecord token = PkiRecordJson.read(found, TokenRecord.class);

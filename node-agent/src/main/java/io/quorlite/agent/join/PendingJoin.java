@@ -3,8 +3,9 @@ package io.quorlite.agent.join;
 import io.quorlite.agent.pki.LeafIdentity;
 
 /**
- * A pending join: a node that has been admitted but is not a full member yet. The record {@code joining/<member id>} is
- * deleted when the join completes or is rolled back.
+ * A join in progress: the cluster has accepted the node's join request, but has not yet assigned it a role (voter,
+ * standby or spare). Stored as the system record {@code joining/<member id>}, which is deleted when the join completes
+ * or is rolled back.
  *
  * @param deadline the wall clock time at which the join is rolled back, in milliseconds since the epoch
  */
@@ -16,7 +17,7 @@ public record PendingJoin(
         return RECORDS + LeafIdentity.hex(memberId);
     }
 
-    /** Returns a copy whose deadline has passed. */
+    /** Returns a copy whose deadline is in the past, so that the leader rolls the join back. */
     PendingJoin expired() {
         return new PendingJoin(memberId, name, peerAddress, tokenId, keyHash, 0);
     }

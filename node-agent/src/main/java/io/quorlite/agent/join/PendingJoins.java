@@ -7,7 +7,10 @@ import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;
 
-/** Access to pending joins: nodes that have been admitted but are not full members yet. Thread-safe. */
+/**
+ * Lists and cancels the joins in progress: those of nodes whose join request was accepted but that have no role (voter,
+ * standby or spare) yet. Thread-safe.
+ */
 public final class PendingJoins {
     private final SystemRecords records;
 
@@ -38,8 +41,8 @@ public final class PendingJoins {
     }
 
     /**
-     * Cancels a pending join by expiring its deadline, so that {@link JoinReconciler} rolls it back and refunds its use of
-     * the token. Blocks until the new deadline is committed.
+     * Cancels a join in progress by setting its deadline to the past. {@link JoinReconciler} then rolls the join back,
+     * so that it no longer counts against the token's number of uses. Blocks until the new deadline is committed.
      */
     public void cancel(long memberId) {
         String name = PendingJoin.recordName(memberId);

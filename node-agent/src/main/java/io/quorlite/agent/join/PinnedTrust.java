@@ -16,10 +16,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trust manager that accepts only nodes of the cluster. The server's chain must contain and validate against a CA
- * with a pinned key. Its certificate must name the requested host, the cluster and the node role, because a
- * company-provided CA also signs other certificates. Use one instance per connection: it records what the server
- * presented.
+ * The trust manager of a joining node, which accepts only servers that are nodes of the cluster. The server's chain
+ * must contain and validate against a CA whose public key hash is pinned in the join token. The server's certificate
+ * must also name the requested host, the cluster and the node role, because a company's own CA signs other certificates
+ * too. Use one instance per connection: it records which CA the server presented.
  */
 final class PinnedTrust extends X509ExtendedTrustManager {
     private final List<SpkiPin> pins;
@@ -31,8 +31,9 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     /**
      * Creates a trust manager.
      *
-     * @param clusterId the expected cluster ID; 0 if unknown, which accepts a node of any cluster that the CA has
-     *     signed
+     * @param pins the public key hashes of the acceptable CAs
+     * @param clusterId the expected cluster ID; 0 if unknown, which accepts a node of any cluster whose certificate one
+     *     of those CAs has signed
      */
     PinnedTrust(List<SpkiPin> pins, long clusterId, InstantSource clock) {
         this.pins = pins;
@@ -41,8 +42,8 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Returns the pin of the last certificate (the CA) in the server's chain, or empty if the handshake did not get
-     * that far.
+     * Returns the public key hash of the last certificate (the CA) in the server's chain, or empty if the handshake
+     * failed before the server sent its chain.
      */
     Optional<SpkiPin> presented() {
         return Optional.ofNullable(presented);

@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The checks before a node is admitted, in this order: token, version, name and address, quorum, clock skew, disk
- * space. The checks change nothing, so a rejected join can be fixed and retried with the same token.
+ * The checks that the leader runs on a join request, in this order: token, version, name and address, quorum, clock
+ * skew, disk space. The checks change nothing, so the operator can fix the cause of a rejection and retry with the same
+ * token.
  */
 final class Preconditions {
     /** A voter counts as reachable if the leader has heard from it within this time. */
@@ -57,9 +58,9 @@ final class Preconditions {
     }
 
     /**
-     * Runs all checks.
+     * Runs all checks on a join request.
      *
-     * @param memberId the member ID that the node was given in an earlier attempt; 0 for none
+     * @param memberId the member ID that the node was given in an earlier attempt to join; 0 for none
      * @throws AgentException for the first check that fails
      */
     void require(CheckedRequest request, TokenRecord token, long memberId) {
@@ -186,8 +187,8 @@ final class Preconditions {
     }
 
     /**
-     * Checks that a quorum of voters is reachable. The commit would fail without one anyway, but this check gives a
-     * clearer error.
+     * Checks that a quorum of voters is reachable. Committing the join would fail without a quorum anyway, but this
+     * check gives a clearer error.
      */
     private void requireQuorum() {
         Map<Long, Long> silent = members.progress().stream()
@@ -238,8 +239,8 @@ final class Preconditions {
     }
 
     /**
-     * Returns the member ID that an earlier attempt with the same key and token was given, if that join is still
-     * pending or completed recently; otherwise empty.
+     * Recognizes a retried join request. Returns the member ID that an earlier request with the same public key and
+     * token was given, if that join is still in progress or completed recently; otherwise empty.
      */
     Optional<Long> earlierMemberId(CheckedRequest request, TokenRecord token) {
         return token.useOf(request.keyHash())

@@ -16,7 +16,8 @@ final class Versions {
         Matcher left = NUMBERS.matcher(one);
         Matcher right = NUMBERS.matcher(other);
         if (!left.matches() || !right.matches()) {
-            return one.equals(other); // an unreleased build is compatible only with itself
+            // a version string that is not major.minor, as in a development build, is compatible only with itself
+            return one.equals(other);
         }
         int minors = Integer.parseInt(left.group(2)) - Integer.parseInt(right.group(2));
         return left.group(1).equals(right.group(1)) && Math.abs(minors) <= 1;

@@ -15,15 +15,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A generated file with a marker that names the generating command and holds a checksum, so that manual edits can be
- * detected.
+ * A file that {@code node-agent monitoring export} generates. It contains a marker line with the command's name and a
+ * checksum, so that a later export can detect manual edits.
  *
  * @param content the file's text, which must contain {@link #MARK}
  */
 public record ExportedFile(String name, String content) {
     private static final String AUTHOR = "Written by node-agent monitoring export";
     private static final String UNKNOWN = "0000000000000000";
-    /** The marker, with a placeholder for the checksum. */
+    /**
+     * The text that marks a file as generated. When the file is written, the zeros in it are replaced by the checksum
+     * of the content.
+     */
     static final String MARK = AUTHOR + " (" + UNKNOWN + ").";
 
     private static final Pattern MARKED = Pattern.compile(Pattern.quote(AUTHOR) + " \\(([0-9a-f]{16})\\)\\.");

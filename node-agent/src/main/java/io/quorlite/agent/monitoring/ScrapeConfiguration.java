@@ -29,7 +29,8 @@ public record ScrapeConfiguration(
     public record Tls(Path authority, Path certificate, Path key) {}
 
     /**
-     * Returns the job name. It contains {@code etcd}, because etcd's published alert rules and dashboard match on that.
+     * Returns the name of the Prometheus scrape job. It contains {@code etcd}, because etcd's published alert rules and
+     * dashboard select jobs by that word.
      */
     public String job() {
         return "etcd-" + cluster;

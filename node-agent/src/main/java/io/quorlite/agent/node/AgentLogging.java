@@ -87,7 +87,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     /**
      * Sets the node name and cluster ID that subsequent JSON log lines include.
      *
-     * @param cluster empty if not yet known
+     * @param cluster the cluster ID, or empty if it is not known yet
      */
     static void setOrigin(String node, String cluster) {
         LAYOUT.json.origin(node, cluster);

@@ -30,7 +30,10 @@ final class AutoCompaction implements AutoCloseable {
         return started;
     }
 
-    /** Sets a new retention. A change restarts the tracking of revision ages. */
+    /**
+     * Sets how much key history to retain. If the value differs from the current one, the recorded ages of revisions
+     * are discarded, so time-based retention starts counting from now.
+     */
     void retention(HistoryRetention changed) {
         if (!changed.equals(retention)) {
             retention = changed;

@@ -33,8 +33,8 @@ public final class BackgroundProcess {
     private static final long POLL_MILLIS = 25;
     private static final int LOG_LINES = 15;
     /**
-     * Matches ordinary log lines, which start with a timestamp or continue a stack trace. The process's final error
-     * message does not match.
+     * Matches an ordinary line of the node's log, which starts with a timestamp or continues a stack trace. It does not
+     * match the error message that the process prints when it exits.
      */
     private static final Pattern LOG_LINE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT|\\s|$)");
 
@@ -55,7 +55,10 @@ public final class BackgroundProcess {
         this.folder = folder;
     }
 
-    /** Returns the running process that holds the data directory, if any. */
+    /**
+     * Returns the node's process: the one that the PID file names, if it is running and holds the data directory's
+     * lock. Otherwise returns empty.
+     */
     public Optional<ProcessHandle> process() throws IOException {
         if (!Files.exists(folder.pid())) {
             return Optional.empty();
@@ -83,8 +86,9 @@ public final class BackgroundProcess {
     }
 
     /**
-     * Returns whether the process's command looks like a node. This is the fallback without {@code /proc/locks}; it is
-     * needed because a PID may be reused by another program.
+     * Returns whether the process's executable could be a node, that is, Java or node-agent. It guards against a stale
+     * PID file whose PID another program has reused, on hosts where {@code /proc/locks} cannot show who holds the data
+     * directory's lock.
      */
     private static boolean mayBeAgent(long pid) {
         return ProcessHandle.of(pid)
@@ -94,9 +98,9 @@ public final class BackgroundProcess {
     }
 
     /**
-     * Checks that the current user may start the node.
+     * Checks that the current user owns the data directory, and may therefore start the node.
      *
-     * @throws AgentException if the data directory belongs to another user, who could then no longer start the node
+     * @throws AgentException if another user owns it; the node would create files that this owner cannot open
      */
     public void requireOwner() throws IOException {
         DirectoryOwner.require(folder);
@@ -117,7 +121,7 @@ public final class BackgroundProcess {
     /**
      * Starts the node with the given command line, for example to run another version.
      *
-     * @param line the command, whose process becomes the node
+     * @param line the command line; the process that it starts must itself be the node
      * @param environment modifies the environment variables inherited from this process
      * @throws AgentException if the data directory belongs to another user
      */
@@ -169,10 +173,10 @@ public final class BackgroundProcess {
     }
 
     /**
-     * Waits until the node is ready, or only until its admin API responds.
+     * Waits until the node serves clients or, if {@code serving} is false, until its admin API responds.
      *
      * @param process the result of {@link #start}; null for a process that was started elsewhere
-     * @param serving true to wait until the node serves clients, false to wait only for a response
+     * @param seen called with each status that the node returns while this method waits
      * @throws AgentException if the process exits (the message includes the end of its log) or {@code limit} elapses
      */
     public NodeStatus awaitReady(@Nullable Process process, boolean serving, Duration limit, Consumer<NodeStatus> seen)
@@ -188,7 +192,8 @@ public final class BackgroundProcess {
     }
 
     /**
-     * Waits until a node that was started elsewhere, for example by a service manager, is ready or at least responds.
+     * Waits until a node that was started elsewhere, for example by a service manager, serves clients or, if
+     * {@code serving} is false, until its admin API responds.
      *
      * @param log the location of the node's log, for error messages
      */
@@ -238,8 +243,8 @@ public final class BackgroundProcess {
         while (spoken > 0 && !LOG_LINE.matcher(lines.get(spoken - 1)).find()) {
             spoken--;
         }
-        // Report only the final message, except after an internal error, for which the preceding log lines may explain
-        // more.
+        // Report only the error message that the process printed on exit. After an internal error, report the preceding
+        // log lines too, because they may explain it.
         if (spoken < lines.size() && (spoken == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
             String words = String.join("\n", lines.subList(spoken, lines.size()));
             return new AgentException(
@@ -258,7 +263,7 @@ public final class BackgroundProcess {
             return List.of();
         }
         try (InputStream log = Files.newInputStream(folder.log())) {
-            // the log is shorter if it was rotated
+            // if the log is now shorter than at the start, it was rotated: read it from the beginning
             log.skipNBytes(Files.size(folder.log()) < logBefore ? 0 : logBefore);
             return new String(log.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

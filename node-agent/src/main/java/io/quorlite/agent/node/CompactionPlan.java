@@ -5,15 +5,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Computes the revision to compact to from periodic samples of time and revision. Every member maintains a plan, so
- * that a new leader already knows the age of each revision. Not thread-safe.
+ * Computes the revision up to which auto-compaction should compact the key history, from periodic samples of the time
+ * and the current revision. Every member takes these samples, so that a new leader already knows the age of each
+ * revision. Not thread-safe.
  */
 final class CompactionPlan {
     private static final Duration REVISIONS_POLL_INTERVAL = Duration.ofMinutes(5);
     private static final long PERIOD_MAX_NANOS = Duration.ofHours(1).toNanos();
 
     /**
-     * The number of polls per retention period. History is retained at most one poll interval longer than configured.
+     * How often the current revision is sampled per retention period, or per hour if the period is longer. History is
+     * retained at most one sampling interval longer than configured.
      */
     private static final int POLLS_PER_PERIOD = 10;
 
@@ -38,7 +40,8 @@ final class CompactionPlan {
     }
 
     /**
-     * Records a sample and returns the revision to compact to, or 0 if no compaction is due.
+     * Records the current time and revision, and returns the revision up to which to compact the key history, or 0 if
+     * no compaction is due.
      *
      * @param revision the store's current revision
      */

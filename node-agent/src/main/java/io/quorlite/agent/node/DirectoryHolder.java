@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class DirectoryHolder {
     private static final Path LOCKS = Path.of("/proc/locks");
-    /** The lock type of {@code fcntl} locks, which the JVM uses. */
+    /** The type that {@code /proc/locks} shows for {@code fcntl} locks, which the JVM uses. */
     private static final String KIND = "POSIX";
 
     private DirectoryHolder() {}

@@ -3,33 +3,47 @@ package io.quorlite.agent.node;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The policy that decides when a node runs a full collection, and how much of the old generation stays free afterwards.
+ * Decides when a node runs a full garbage collection, and how much of the JVM's old generation stays free afterwards.
  *
- * <p>A busy node gets much headroom, because the young generation grows with the old one. A quiet node gets little. Each
- * change between the two costs a full collection, which pauses requests and watches, so a node under intermittent load keeps
- * the larger heap. {@link HeapSizer} takes the samples and runs the collections. Does no I/O; not thread-safe.
+ * <p>A busy node, one with a high allocation rate, keeps much free space, because the young generation grows with the
+ * old one. A quiet node keeps little. Each change between the two costs a full collection, which pauses requests and
+ * watches, so a node under intermittent load keeps the larger heap. {@link HeapSizer} samples the heap and runs the
+ * collections. Does no I/O; not thread-safe.
  */
 final class HeapPolicy {
     private static final long BUSY_HEADROOM_BYTES = 64L << 20;
     private static final long QUIET_HEADROOM_BYTES = 8L << 20;
 
-    /** A node that allocates this much between two samples is busy. That takes a few thousand requests a second. */
+    /**
+     * A node counts as busy if it allocates this much heap between two samples, which are a second apart. That takes a
+     * few thousand requests a second.
+     */
     private static final long BUSY_ALLOCATION_BYTES = 32L << 20;
 
-    /** A busy node becomes quiet after this many samples below {@link #BUSY_ALLOCATION_BYTES}. */
+    /**
+     * A busy node counts as quiet, so that its heap may shrink, after this many consecutive heap samples in which it
+     * allocated less than {@link #BUSY_ALLOCATION_BYTES}.
+     */
     private static final int SAMPLES_UNTIL_QUIET = 3;
 
-    /** Replaces {@link #SAMPLES_UNTIL_QUIET} if the load returned within {@link #SHRINK_INTERVAL_NANOS} of shrinking the heap. */
+    /**
+     * The number of consecutive low-allocation samples after which a node under intermittent load counts as quiet, so
+     * that its heap may shrink. Load is intermittent if it returned within {@link #SHRINK_INTERVAL_NANOS} after the
+     * heap last shrank.
+     */
     private static final int SAMPLES_UNTIL_QUIET_IF_INTERMITTENT = 60;
 
-    /** The next collection waits at least this many times the last pause, which limits pauses to 2 % of the time. */
+    /**
+     * The time between two requested full collections is at least this many times the pause of the first, which limits
+     * their pauses to 2 % of the time.
+     */
     private static final int BACKOFF_FACTOR = 50;
 
-    /** The minimum time between two collections that shrink the heap of a quiet node. */
+    /** The minimum time between two full garbage collections that shrink the heap of a node with little load. */
     private static final long SHRINK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The state of the old generation at one moment.
+     * The usage of the JVM's old generation at one moment.
      *
      * @param liveBytes the bytes that survived the last full collection
      * @param allocatedBytes the bytes allocated in the young generation since the previous sample
@@ -43,18 +57,25 @@ final class HeapPolicy {
     private long backoffEndNanos;
     private long nextShrinkNanos;
 
-    /** The smallest live size since the live size last jumped. */
+    /**
+     * The reference value for detecting a sudden growth of the live heap (the bytes that survive a full collection):
+     * the smallest live size since the last such growth.
+     */
     private long baselineBytes;
 
-    /** A jump of the live size may be a large range response in flight, so a later collection has to confirm the jump. */
+    /**
+     * Whether the live heap has grown suddenly, and no later full collection has checked that the growth is permanent.
+     * The growth may be only a large range response in flight.
+     */
     private boolean jumpUnconfirmed;
 
     private long jumpNanos;
 
     /**
-     * Creates a policy from the first sample.
+     * Creates a policy.
      *
      * @param bytesMax the maximum size of the old generation
+     * @param first the first sample of the old generation's usage
      */
     HeapPolicy(long bytesMax, Sample first) {
         this.bytesMax = bytesMax;
@@ -64,7 +85,7 @@ final class HeapPolicy {
         this.baselineBytes = first.liveBytes;
     }
 
-    /** Records the next sample and returns whether to run a full collection now. */
+    /** Records a new sample of the old generation's usage, and returns whether to run a full garbage collection now. */
     boolean shouldCollect(Sample now) {
         last = now;
         trackLoad();
@@ -135,7 +156,11 @@ final class HeapPolicy {
         return Math.min(bytesMax, withHeadroom(last.liveBytes, headroomBytesMin));
     }
 
-    /** Adds headroom in proportion to the live size, because a larger heap takes longer to collect. */
+    /**
+     * Returns the target size of the old generation: the live bytes plus free space of half their size, or of
+     * {@code headroomBytesMin} if that is more. The free space is proportional because a larger heap takes longer to
+     * collect.
+     */
     private static long withHeadroom(long liveBytes, long headroomBytesMin) {
         return liveBytes + Math.max(headroomBytesMin, liveBytes / 2);
     }

@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class HeapSizer {
     private static final long SAMPLE_MILLIS = 1_000;
 
-    /** The approximate live size of an empty node. Much of it is still in the young generation when the node starts. */
+    /**
+     * The lower limit for the estimate of the live heap: about what a node without data needs. The old generation alone
+     * would give too low an estimate at startup, when many live objects are still in the young generation.
+     */
     private static final long LIVE_BYTES_MIN = 12L << 20;
 
     private static final AtomicBoolean STARTED = new AtomicBoolean();
@@ -30,7 +33,10 @@ final class HeapSizer {
     private final GarbageCollectorMXBean young;
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
 
-    /** The estimate of the live size until the first full collection. */
+    /**
+     * The old generation's usage when this object was created. It serves as the estimate of the live heap until the
+     * first full collection.
+     */
     private final long initiallyUsedBytes;
 
     private long youngCollections;
@@ -43,7 +49,9 @@ final class HeapSizer {
         this.initiallyUsedBytes = old.getUsage().getUsed();
     }
 
-    /** Starts the thread unless this process already has one. Call it after the node has loaded its data. */
+    /**
+     * Starts the heap-sizing thread unless this process already has one. Call it after the node has loaded its data.
+     */
     static void start() {
         if (STARTED.compareAndSet(false, true)) {
             Thread thread = new Thread(HeapSizer::runIfSerialCollector, "heap");

@@ -10,10 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The IDs that the cluster assigned to a joining node. They are stored in the file {@code joining} from admission until
- * the node is a member.
- *
- * @param clusterId 16 hexadecimal digits, as is {@code memberId}
+ * The cluster ID and member ID that the cluster assigned to a joining node. They are stored in the file {@code joining}
+ * from when the join request is accepted until the node is a member. Both are 16 hexadecimal digits.
  */
 public record JoinTicket(String clusterId, String memberId) {
     private static final String FILE = "joining";
@@ -32,7 +30,10 @@ public record JoinTicket(String clusterId, String memberId) {
         DurableFile.replace(file(folder), Json.write(this) + "\n");
     }
 
-    /** Deletes the ticket once the node is a member and no longer needs it to start. */
+    /**
+     * Deletes the file {@code joining}. Call this once the node is a member and no longer needs the stored IDs to
+     * start.
+     */
     public static void delete(DataFolder folder) throws IOException {
         Files.deleteIfExists(file(folder));
     }

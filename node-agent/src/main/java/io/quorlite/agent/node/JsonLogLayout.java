@@ -17,7 +17,10 @@ import org.slf4j.event.KeyValuePair;
 /** The JSON log layout: one object per line, with the event's named values as fields. */
 final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
     private static final String BEGIN = "{\"time\":";
-    /** The field that marks the node's final log entry, which gives the reason for exiting. */
+    /**
+     * The name of the JSON field with the exit code. Only the node's final log entry, which gives the reason for
+     * exiting, has this field.
+     */
     static final String EXIT_CODE = "exitCode";
 
     /** Matches a placeholder in a log message, with its optional {@code name=} prefix. */

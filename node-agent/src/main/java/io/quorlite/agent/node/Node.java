@@ -167,7 +167,8 @@ final class Node implements AutoCloseable {
             String domain = settings.failureDomain();
             register(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
-        admin.listen(folder.adminSocket()); // last, so that a reachable socket means everything has started
+        // open the Unix socket last, so that a client that can connect knows that all components have started
+        admin.listen(folder.adminSocket());
         return new Node(store, server, status, running, routes, over, parts);
     }
 
@@ -257,7 +258,10 @@ final class Node implements AutoCloseable {
                 .build();
     }
 
-    /** Exits the process gracefully after a short delay, which lets the response to the stop request be sent. */
+    /**
+     * Exits the process gracefully after a short delay, so that the admin API can first send its response to
+     * {@code POST /v1/stop}.
+     */
     private static void exitSoon() {
         Thread exit = new Thread(
                 () -> {
@@ -278,8 +282,8 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes with null after a normal close, or exceptionally with the reason why the node
-     * must exit.
+     * Returns a future that completes when the node has stopped: with null after a normal close, or exceptionally with
+     * the reason why the process must exit.
      */
     CompletableFuture<?> ended() {
         return CompletableFuture.anyOf(store.terminated(), clusterReplaced);

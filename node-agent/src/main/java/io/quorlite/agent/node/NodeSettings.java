@@ -34,8 +34,8 @@ import java.util.regex.Pattern;
  * @param secured whether the node was set up by {@code init} or {@code join}: it uses mutual TLS on every TCP port, and
  *     other nodes can join its cluster
  * @param pageOrigins the CORS origins that may call the etcd API from a browser
- * @param advertiseHost the host at which others reach a secured node
- * @param peers the initial members of a static cluster without TLS; empty for a secured node, and for a standalone
+ * @param advertiseHost the host at which other nodes and clients reach this node, if it uses TLS
+ * @param peers the initial members of a static cluster without TLS; empty for a node with TLS, and for a standalone
  *     node, which opens no peer port
  * @param tokens the settings of the auth tokens that etcd API users receive at login
  * @param certificateLifetime the validity period of the node's certificates
@@ -67,18 +67,21 @@ public record NodeSettings(
     public static final int PEER_PORT = 2380;
     public static final int ADMIN_PORT = 2382;
 
-    /** The smallest allowed request size limit. The agent's own commands need this much. */
+    /**
+     * The lowest value that {@code requests.maxBytes} may be set to. The requests that node-agent's own commands send
+     * need this much.
+     */
     private static final long REQUEST_LIMIT_MIN = 64 << 10;
 
     /**
-     * The largest allowed request size limit. Every member can forward a request of this size, regardless of its own
-     * limit.
+     * The highest value that {@code requests.maxBytes} may be set to. Every member can forward a request of this size
+     * to the leader, regardless of its own setting.
      */
     private static final long REQUEST_LIMIT_MAX = 10 << 20;
 
     private static final long OPERATIONS_LIMIT_MAX = 100_000;
 
-    /** Matches {@code *} or an origin as browsers send it, without a path. */
+    /** Matches a valid CORS setting: {@code *}, or an origin as browsers send it, without a path. */
     private static final Pattern ORIGIN = Pattern.compile("\\*|https?://[^/\\s]+");
 
     /**
@@ -257,8 +260,8 @@ public record NodeSettings(
     }
 
     /**
-     * Stores the voter and standby targets cluster-wide. Called on the first node, so that nodes that join later need
-     * not configure them.
+     * Stores the configured target numbers of voters and standbys in the cluster metadata. Called on a cluster's first
+     * node, so that nodes that join later need not configure them.
      */
     void setTargets(Datastore store) throws IOException {
         try {

@@ -16,10 +16,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other trusted members of the cluster, cached in the file {@code peers} so that a starting node knows them before
- * its datastore is open. Removed and revoked members are excluded.
+ * The cluster's other members, excluding those that were removed or whose certificates were revoked. The list is cached
+ * in the file {@code peers}, so that a starting node knows them before its datastore is open.
  *
- * @param clusterId 16 hexadecimal digits
+ * @param clusterId the cluster ID, as 16 hexadecimal digits
  */
 public record Peers(String clusterId, List<Peer> others) {
     private static final String FILE = "peers";
@@ -60,15 +60,18 @@ public record Peers(String clusterId, List<Peer> others) {
                 NodeRecord.hex(member.id()), member.name(), member.peerAddress().toString(), admin);
     }
 
-    /** Reads the file. Returns no peers if it does not exist yet. */
+    /**
+     * Reads the cached member list from the file {@code peers} in the data directory. Returns no peers if the file does
+     * not exist yet.
+     */
     static Peers read(DataFolder folder) throws IOException {
         Path file = folder.root().resolve(FILE);
         return Files.exists(file) ? Json.read(Files.readString(file), Peers.class) : new Peers("", List.of());
     }
 
     /**
-     * Returns the last known peers, for a node whose datastore cannot be opened. Returns an empty list if the file is
-     * unreadable too.
+     * Returns the other members as cached in the file {@code peers}, for a node whose datastore cannot be opened.
+     * Returns an empty list if the file is unreadable.
      */
     public static List<Member> lastKnown(DataFolder folder) {
         try {

@@ -11,8 +11,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CA that the user supplied to {@code init}. It is stored in files in {@code pki/} until it has been written to the
- * cluster's system records; the files are then deleted.
+ * Temporarily stores the CA certificate and key that the user supplied to {@code node-agent init}. They stay in
+ * {@code pki/} until the node has written them to the replicated cluster metadata, and are then deleted.
  */
 public final class ProvidedCa {
     private static final String CERTIFICATE = "given-ca.crt";

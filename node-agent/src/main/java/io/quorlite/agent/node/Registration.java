@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes this node's admin address, version and failure domain in the system records, retrying on a background
- * thread until that succeeds.
+ * Publishes this node's admin API address, version and failure domain in the replicated cluster metadata, retrying on a
+ * background thread until that succeeds.
  */
 final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -59,13 +59,16 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /** Makes one registration attempt. Returns false if it should be retried. */
+    /**
+     * Tries once to publish this node's {@link NodeRecord} and failure domain in the cluster metadata. Returns false if
+     * the attempt should be retried.
+     */
     private boolean tryRegister() throws InterruptedException {
         SystemRecords records = store.system();
         long id = store.status().replication().memberId();
         boolean member = store.members().stream().anyMatch(one -> one.id() == id);
         if (!member) {
-            return store.terminated().isDone(); // not a member yet, so it must not appear in the records
+            return store.terminated().isDone(); // retry later: a node must not publish its record before it is a member
         }
         try {
             records.sync().get(CALL_SECONDS, TimeUnit.SECONDS);
@@ -82,7 +85,10 @@ final class Registration implements AutoCloseable {
         }
     }
 
-    /** Writes {@code value} unless the record already has it. Returns false if a concurrent write conflicted. */
+    /**
+     * Sets the system record {@code name} to {@code value}, unless it already has that value. Returns false if a
+     * concurrent write conflicted.
+     */
     private static boolean committed(SystemRecords records, String name, Bytes value)
             throws ExecutionException, TimeoutException, InterruptedException {
         Optional<SystemRecord> known = records.get(name);

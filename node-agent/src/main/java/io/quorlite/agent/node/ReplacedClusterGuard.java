@@ -22,22 +22,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops a node whose cluster was replaced by {@code recover force-single}; {@link SplitBrainCheck} detects the replacement.
- * The check runs at startup, before the node serves or votes, and whenever the running node has no leader. A detected
- * replacement is recorded in a marker file. If the old cluster still has a leader, the node keeps running and logs an
- * error.
+ * Stops a node whose cluster was replaced, that is, another member formed a new cluster with
+ * {@code recover force-single}. {@link SplitBrainCheck} detects the replacement. The check runs at startup, before the
+ * node serves or votes, and whenever the running node has no leader. A detected replacement is recorded in the marker
+ * file {@code cluster-over}. If the old cluster still has a leader, the node keeps running and logs an error.
  */
 final class ReplacedClusterGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedClusterGuard.class);
     private static final String MARKER = "cluster-over";
     private static final long POLL_MILLIS = 2_000;
     /**
-     * The number of consecutive polls without a leader before peers are checked. A normal election finishes within this
-     * time.
+     * The number of consecutive polls that must find no leader before this node asks its peers whether one has formed a
+     * new cluster. A normal election finishes within that time.
      */
     private static final int LEADERLESS_POLLS = 2;
 
-    /** The leader checks for a replacement cluster if a member has been unreachable for this long. */
+    /**
+     * If a member has been unreachable for this long, the leader checks whether a member has formed a new cluster with
+     * {@code recover force-single}.
+     */
     private static final long UNREACHABLE_MILLIS = 10_000;
 
     private static final int POLLS_BETWEEN_WARNINGS = 30;
@@ -52,7 +55,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
         return named;
     });
 
-    private Peers known; // this and the following fields are confined to the thread
+    private Peers known; // this and the following fields are accessed only by the polling thread
     private int leaderless;
     private int pollsUntilWarning;
 
@@ -63,7 +66,10 @@ final class ReplacedClusterGuard implements AutoCloseable {
         this.known = known;
     }
 
-    /** The content of the marker file: the replaced cluster and its successor. */
+    /**
+     * The content of the file {@code cluster-over}: the ID of the replaced cluster, and the member that formed the new
+     * cluster.
+     */
     record Marker(String clusterId, Successor successor) {}
 
     /**
@@ -94,7 +100,10 @@ final class ReplacedClusterGuard implements AutoCloseable {
         return refusal(folder, ended);
     }
 
-    /** Builds the error as a single line, because the command that started the node shows the log's last line. */
+    /**
+     * Builds the error with which a node of a replaced cluster stops. Its text is a single line, because the command
+     * that started the node shows only the last line of the node's log.
+     */
     private static AgentException refusal(DataFolder folder, Marker ended) {
         Successor successor = ended.successor();
         return new AgentException(
@@ -110,7 +119,10 @@ final class ReplacedClusterGuard implements AutoCloseable {
                 "");
     }
 
-    /** Starts the periodic check for a running node. */
+    /**
+     * Starts checking periodically whether the running node's cluster has been replaced by
+     * {@code recover force-single}.
+     */
     static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck succession)
             throws IOException {
         ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, succession, Peers.read(folder));
@@ -118,7 +130,10 @@ final class ReplacedClusterGuard implements AutoCloseable {
         return watch;
     }
 
-    /** Returns a future that fails with a {@link AgentException} if the node must stop, and otherwise never completes. */
+    /**
+     * Returns a future that fails with an {@link AgentException} if the cluster has been replaced and the node must
+     * stop. Otherwise it never completes.
+     */
     CompletableFuture<Void> replaced() {
         return replaced;
     }
@@ -152,8 +167,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
     }
 
     /**
-     * Logs an error if a replacement cluster exists while this cluster has a leader. This cluster may have the newer
-     * writes, so an operator must decide which one to keep.
+     * Logs an error if a member has formed a new cluster with {@code recover force-single} although this cluster still
+     * has a leader. Either cluster may have the newer writes, so an operator must decide which one to keep.
      */
     private void warnOfSplitBrain(Peers now) throws InterruptedException {
         boolean silent = store.membership().progress().stream()

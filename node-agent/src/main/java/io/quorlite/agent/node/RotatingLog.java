@@ -85,7 +85,7 @@ final class RotatingLog {
         try (FileChannel before =
                 FileChannel.open(log.resolveSibling(log.getFileName() + ".1"), CREATE, WRITE, TRUNCATE_EXISTING)) {
             long size = full.size();
-            // a much larger log may predate the size limit: copy only its tail
+            // a log this large was probably written before rotation was enabled: copy only its tail
             long position = size > 2 * bytesMax ? size - bytesMax : 0;
             while (position < full.size()) { // the JVM itself may append during the copy
                 position += full.transferTo(position, full.size() - position, before);
@@ -96,7 +96,10 @@ final class RotatingLog {
         }
     }
 
-    /** Returns the tail of the log, which is preserved if the copy fails because it may show the cause. */
+    /**
+     * Returns the end of the log. If the copy to {@code node.log.1} fails, this part is written back after the
+     * truncation, because it may show why the copy failed.
+     */
     private ByteBuffer tail(FileChannel full) throws IOException {
         ByteBuffer end = ByteBuffer.allocate(Math.toIntExact(bytesMax / 16));
         long position = Math.max(0, full.size() - end.capacity());

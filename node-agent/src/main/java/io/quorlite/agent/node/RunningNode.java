@@ -42,7 +42,7 @@ public final class RunningNode {
     /**
      * Starts the node and blocks until it stops.
      *
-     * @param again reloads the configuration, on SIGHUP and {@code config set}
+     * @param again rereads the configuration; called on SIGHUP and after {@code node-agent config set}
      */
     public static ExitCode run(
             NodeSettings settings, Configuration configuration, Supplier<Configuration> again, PrintWriter out)

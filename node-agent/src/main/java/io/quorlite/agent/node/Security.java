@@ -57,8 +57,9 @@ final class Security implements AutoCloseable {
     }
 
     /**
-     * Moves the certificates aside if they belong to another cluster than the data. A recovery that created a new
-     * cluster may have been interrupted before replacing them, and they would still give access to the old cluster.
+     * Moves the node's certificates aside if they belong to a different cluster than its data. This happens if a
+     * recovery that created a new cluster was interrupted before it replaced the certificates, which would still give
+     * access to the old cluster.
      */
     private static void setAsideForeignCertificates(DataFolder folder, PkiDirectory directory) throws IOException {
         String data = folder.clusterId().orElse(null);
@@ -110,8 +111,9 @@ final class Security implements AutoCloseable {
     }
 
     /**
-     * Creates the check with the peer TLS identity, which tolerates expired certificates. A node that was down for a
-     * long time especially needs to detect a replacement.
+     * Creates the check for whether the cluster was replaced by {@code recover force-single}. It uses the TLS identity
+     * for peer connections, which tolerates expired certificates, because a node that was down for a long time
+     * especially needs this check.
      */
     private SplitBrainCheck succession() {
         return new SplitBrainCheck(
@@ -123,7 +125,8 @@ final class Security implements AutoCloseable {
     }
 
     /**
-     * Creates the cluster's CA and certificates if they do not exist yet, then starts following the PKI system records.
+     * Creates the cluster's CA and this node's certificates if they do not exist yet. Then starts tracking the trusted
+     * CAs and revocations in the replicated cluster metadata.
      */
     void begin(Datastore store) throws IOException {
         ClusterCa given = providedCa();
@@ -157,8 +160,8 @@ final class Security implements AutoCloseable {
     }
 
     /**
-     * Creates the component that admits joining nodes. It needs the key-encryption key, which exists once
-     * {@link #begin} has returned.
+     * Creates the component that processes join requests. Call it after {@link #begin}, which creates the
+     * key-encryption key that is needed to issue certificates.
      */
     Admissions admissions(Datastore store) throws IOException {
         Admissions.Settings admission =

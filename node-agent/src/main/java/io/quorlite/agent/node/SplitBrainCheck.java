@@ -27,26 +27,27 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether a cluster was replaced because {@code recover force-single} made one of its members the only member
- * of a new cluster. That member keeps its ID, its address and the old cluster's CA. The proof is therefore a TLS
- * handshake at the member's known address, in which it presents a certificate from that CA with the same member ID and
- * a different cluster ID. No incoming message can trigger this conclusion: the node itself connects, and only to
- * members that are neither removed nor revoked.
+ * Detects whether a cluster was replaced, that is, {@code recover force-single} made one of its members the only member
+ * of a new cluster. That member keeps its ID, its address and the old cluster's CA. The check therefore does a TLS
+ * handshake at each member's known address, and looks for a certificate from that CA with the same member ID but a
+ * different cluster ID. No incoming message can make this check report a replacement: this node opens the connections,
+ * and only to members that are neither removed nor revoked.
  *
- * <p>A successor is ignored while the old cluster has a leader. Two clusters then exist, and an operator must choose
+ * <p>A new cluster is ignored while the old cluster has a leader. Two clusters then exist, and an operator must choose
  * one. Methods block for some seconds at most. Thread-safe.
  */
 final class SplitBrainCheck {
     private static final Duration CALL = Duration.ofMillis(1_500);
     /**
-     * The handshake timeout. It is longer than the connect timeout because the peer may be busy, and its response
-     * decides whether this node votes.
+     * The timeout of the TLS handshake with a peer. It is longer than the connect timeout, because the peer may be
+     * busy, and a missed handshake would let this node vote in a cluster that has been replaced.
      */
     private static final Duration HANDSHAKE = Duration.ofSeconds(5);
 
     /**
-     * The timeout for asking peers for their leader, which happens only after a successor was found. It is long so that
-     * a busy but healthy cluster is not stopped.
+     * The timeout for asking peers whether the old cluster has a leader, which happens only after a member was found to
+     * have formed a new cluster. It is long, because this node stops if no peer reports a leader, and a healthy peer
+     * may be busy.
      */
     private static final Duration LEADER_QUERY_TIMEOUT = Duration.ofSeconds(15);
 
@@ -64,15 +65,15 @@ final class SplitBrainCheck {
     }
 
     /**
-     * The member that formed a new single-node cluster.
+     * A member that formed a new single-node cluster with {@code recover force-single}, replacing the old cluster.
      *
      * @param clusterId the new cluster's ID, as 16 hexadecimal digits
      */
     record Successor(String name, String address, String clusterId) {}
 
     /**
-     * Returns the member that replaced the old cluster. Returns empty if no reachable peer did, or if the old cluster
-     * still has a leader.
+     * Returns the member that replaced the cluster by forming a new one with {@code recover force-single}. Returns
+     * empty if no reachable peer did, or if the old cluster still has a leader.
      */
     Optional<Successor> find(Peers peers) throws InterruptedException {
         List<Successor> found = queryAll(peers.others(), peer -> probe(peer, peers.clusterId()));
@@ -101,8 +102,9 @@ final class SplitBrainCheck {
     }
 
     /**
-     * Returns the successor if the verified certificate names the expected member in a different cluster, otherwise
-     * null. Pure.
+     * Checks whether the verified certificate that peer {@code asked} presented shows that the peer has formed a new
+     * cluster: it has the peer's member ID, but a cluster ID other than {@code clusterId}. Returns the peer and its new
+     * cluster ID if so, otherwise null. Does no I/O.
      */
     static @Nullable Successor successor(X509Certificate certificate, Peer asked, String clusterId) {
         LeafIdentity shown = LeafIdentity.of(certificate).orElse(null);

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the rollback files of an upgrade, which are useless once the cluster version has been raised. */
+/**
+ * Deletes the files that were kept to roll back an upgrade. They are useless once the upgrade is finalized, which
+ * raises the cluster version.
+ */
 final class UpgradeCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCleanup.class);
 
@@ -21,7 +24,8 @@ final class UpgradeCleanup {
         store.version().listen(() -> {
             LOG.info("the cluster version is now {}", store.version().current());
             Thread deletion =
-                    new Thread(() -> delete(folder.upgrade()), "upgrade-end"); // the listener's caller must not block
+                    // delete on a new thread, because a listener must not block
+                    new Thread(() -> delete(folder.upgrade()), "upgrade-end");
             deletion.setDaemon(true);
             deletion.start();
         });

@@ -24,9 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Serves the status page on a loopback port. Any local user can connect to it, and so can other sites' pages through a
- * browser. It therefore accepts only GET requests with a loopback Host header. Cluster data also requires the secret
- * key in the page's URL, which is valid until the server closes. Thread-safe.
+ * Serves the status page on a loopback port. Any local user can connect to that port, and so can other web sites
+ * through a local browser. The server therefore accepts only GET requests with a loopback Host header. Requests for
+ * cluster data must also carry the random access key from the page's URL, which is valid until the server closes.
+ * Thread-safe.
  */
 public final class PageServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
@@ -90,8 +91,8 @@ public final class PageServer implements AutoCloseable {
     }
 
     /**
-     * Returns the URL to open in a browser. The key is in the fragment, which browsers do not send; the page's script
-     * reads it from there.
+     * Returns the status page's URL, to open in a browser. The access key is in the URL's fragment, which browsers do
+     * not send; the page's script reads it from there.
      */
     public String address() {
         return "http://" + HOST + ":" + server.getAddress().getPort() + StatusPage.PATH + "#" + key;

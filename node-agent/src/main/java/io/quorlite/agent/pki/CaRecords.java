@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access to the PKI system records: the cluster's CAs with their encrypted private keys, and the certificates that they
- * issued. Reads are local to this member and may be stale. Thread-safe.
+ * Reads the cluster's CAs, with their encrypted private keys, and the list of issued certificates from the system
+ * records (replicated cluster metadata), and issues certificates. Reads are local to this member and may be stale.
+ * Thread-safe.
  */
 public final class CaRecords {
     static final String AUTHORITIES = "pki/ca/";
@@ -33,20 +34,21 @@ public final class CaRecords {
         this.records = records;
     }
 
-    /** The role of a recorded CA. */
+    /** Whether a CA issues certificates or is only trusted. */
     enum State {
-        /** Trusted, and issues certificates. Only one CA is in this state at a time. */
+        /** The CA is trusted and issues certificates. Only one CA is in this state at a time. */
         SIGNS,
-        /** Trusted only: the next or the previous signing CA during a rotation. */
+        /** The CA is trusted, but is not the signing CA: during a CA rotation, it is the next or the previous one. */
         BELIEVED
     }
 
     /**
-     * A CA, stored in the record {@code pki/ca/<pin>}.
+     * A CA as stored in the system record {@code pki/ca/<pin>}, where the pin is the hash of its public key.
      *
      * @param certificate the CA's certificate, in PEM
-     * @param sealedKey the CA's private key as encrypted by {@link EncryptedKey}, in Base64
-     * @param shares the key-encryption key, encrypted for each member, by member ID; null except during a CA rotation
+     * @param sealedKey the CA's private key, encrypted with a key-encryption key (see {@link EncryptedKey}), in Base64
+     * @param shares that key-encryption key, encrypted separately for each member, by member ID; null except during a
+     *     CA rotation
      */
     record CaRecord(
             String certificate,
@@ -114,8 +116,8 @@ public final class CaRecords {
     }
 
     /**
-     * Returns the certificates of all trusted CAs, the signing CA first. Empty if the records have not reached this
-     * member yet.
+     * Returns the certificates of all trusted CAs, starting with the CA that signs certificates. The list is empty if
+     * the CAs have not been replicated to this member yet.
      */
     public List<X509Certificate> trusted() {
         List<X509Certificate> believed = new ArrayList<>();
@@ -131,7 +133,10 @@ public final class CaRecords {
         return records.list(AUTHORITIES).stream().map(SystemRecord::name).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the pin of the current signing CA. */
+    /**
+     * Returns the public key hash (pin) of the CA that currently signs certificates, or empty if this member knows no
+     * CA yet.
+     */
     public Optional<SpkiPin> signingPin() {
         return signingRecord().map(authority -> SpkiPin.of(authority.parsed()));
     }
@@ -166,8 +171,10 @@ public final class CaRecords {
     }
 
     /**
-     * A newly issued certificate chain. It may be used only after the record change {@code remembered} has been
-     * committed.
+     * A newly issued certificate chain.
+     *
+     * @param remembered the change that records the certificate in the cluster metadata; the certificate may be used
+     *     only after this change is committed
      */
     public record Issue(List<X509Certificate> chain, SystemTxn.Change remembered) {
         public Issue {
@@ -178,8 +185,9 @@ public final class CaRecords {
     /**
      * Issues a certificate for {@code key} from the signing CA. The chain holds the new certificate, then the CA's.
      *
-     * @param keptBy the member whose directory stores the private key; revoking that member also revokes the
-     *     certificate
+     * @param kek the key-encryption key that decrypts the CA's private key
+     * @param keptBy the ID of the member whose data directory stores the new certificate's private key; revoking that
+     *     member also revokes the certificate
      */
     public Issue issue(
             KeyEncryptionKey kek,
@@ -192,7 +200,10 @@ public final class CaRecords {
         return issue(signing(kek), key, identity, keptBy, settings, now);
     }
 
-    /** Returns the CA {@code pin} with its private key; empty if it is not recorded or none of {@code keks} decrypts its key. */
+    /**
+     * Returns the CA whose public key hash is {@code pin}, with its decrypted private key. Returns empty if there is no
+     * such CA, or if none of the key-encryption keys in {@code keks} decrypts its private key.
+     */
     Optional<ClusterCa> open(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
         CaRecord authority = records.get(recordName(pin))
                 .map(found -> PkiRecordJson.read(found, CaRecord.class))
@@ -239,7 +250,7 @@ public final class CaRecords {
                 .toList();
     }
 
-    /** Returns all issued certificates that are still recorded, ordered by serial number. */
+    /** Returns all issued certificates that the cluster metadata still lists, ordered by serial number. */
     public List<IssuedCertificate> issued() {
         return records.list(IssuedCertificate.RECORDS).stream()
                 .map(found -> PkiRecordJson.read(found, IssuedCertificate.class))

@@ -30,18 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rotates the cluster's CA so that members trust each other throughout:
+ * Rotates the cluster's CA so that members trust each other throughout. The phases are:
  *
- * <pre>
- * BELIEVE   the next CA is recorded; each member trusts both   until all members confirm that
- *           the next CA issues client and admin certificates   for the grace period, while clients get new files
- * REISSUE   the next CA issues node certificates too           until all members have one
- * (done)    the old CA is dropped
- * </pre>
+ * <ol>
+ *   <li>{@code BELIEVE}: The new CA is stored in the cluster metadata, and each member trusts both CAs. Once all
+ *       members have confirmed that, a grace period starts, in which the new CA issues client and admin certificates
+ *       and operators distribute them.
+ *   <li>{@code REISSUE}: The new CA issues node certificates too. Once every member has one, the old CA is deleted.
+ * </ol>
  *
- * An undo, from either phase, swaps the two CAs and enters REISSUE. The leader advances the rotation on a background
- * thread. Each step is one transaction, conditional on the records being unchanged since they were read. A member that
- * is down blocks the rotation, because it would not trust the other members afterwards. Thread-safe.
+ * <p>An undo, from either phase, swaps the two CAs and enters {@code REISSUE}. The leader advances the rotation on a
+ * background thread. Each step is one transaction, conditional on the system records being unchanged since they were
+ * read. A member that is down blocks the rotation, because it would not trust the other members afterwards.
+ * Thread-safe.
  */
 public final class CaRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CaRotation.class);
@@ -73,20 +74,24 @@ public final class CaRotation implements AutoCloseable {
         });
     }
 
-    /** The phase of a CA rotation. */
+    /**
+     * The phase of a CA rotation: in {@code BELIEVE} the members start trusting the new CA, and in {@code REISSUE} they
+     * get node certificates from it.
+     */
     public enum Phase {
         BELIEVE,
         REISSUE
     }
 
     /**
-     * A rotation in progress, stored in the record {@code pki/rotation}.
+     * A CA rotation in progress, stored in the system record {@code pki/rotation}.
      *
-     * @param from the pin of the CA that will be dropped
-     * @param to the pin of the CA that will remain
+     * @param from the public key hash of the CA that will be dropped
+     * @param to the public key hash of the CA that will remain
      * @param dropAfter the earliest time at which the old CA is dropped, in seconds since the epoch
      * @param undone whether the rotation was reversed, so that {@code to} is the original CA
-     * @param trusted whether all members trust {@code to}, which starts the grace period
+     * @param trusted whether all members trust {@code to}, which starts the grace period in which clients replace their
+     *     certificates
      */
     record Rotation(
             Phase phase, String from, String to, long startedAt, long dropAfter, boolean undone, boolean trusted) {
@@ -94,7 +99,11 @@ public final class CaRotation implements AutoCloseable {
             return new Rotation(next, from, to, startedAt, dropAfter, undone, trusted);
         }
 
-        /** Starts the grace period at {@code now}, because clients could not get the new files earlier. */
+        /**
+         * Returns a copy that records that all members trust the new CA as of {@code now}, in seconds since the epoch.
+         * The grace period in which clients replace their certificates restarts then, because they could not get new
+         * ones earlier.
+         */
         Rotation trustedAt(long now) {
             return new Rotation(phase, from, to, startedAt, now + dropAfter - startedAt, undone, true);
         }
@@ -105,12 +114,12 @@ public final class CaRotation implements AutoCloseable {
     }
 
     /**
-     * The progress of a rotation, for display.
+     * The progress of a CA rotation, for display.
      *
      * @param waitingFor the names of the members that have not completed the current phase
      * @param dropAfter the time until which clients' old certificates are guaranteed to work, in seconds since the
      *     epoch
-     * @param clientFilesReady whether the members issue client certificates from the next CA
+     * @param clientFilesReady whether the members already issue client certificates from the new CA
      */
     public record Progress(
             Phase phase,
@@ -132,9 +141,9 @@ public final class CaRotation implements AutoCloseable {
     }
 
     /**
-     * Starts a rotation and blocks until it is recorded.
+     * Starts a CA rotation, and blocks until the new CA is committed to the cluster metadata.
      *
-     * @param next a CA supplied by the user; null to generate one
+     * @param next the new CA if the user supplied one; null to generate one
      * @param keepOld the minimum time for which the old CA stays trusted, so that clients can get new certificates
      * @throws IllegalStateException if a rotation is already in progress
      */
@@ -197,8 +206,8 @@ public final class CaRotation implements AutoCloseable {
     }
 
     /**
-     * Returns the members that receive the new key-encryption key. Revoked members are excluded because they may be
-     * compromised.
+     * Returns the IDs of the members that receive the key-encryption key for the new CA's private key. Members whose
+     * certificates are revoked are excluded, because they may be compromised.
      */
     private Set<Long> unrevokedMembers() {
         return members.all().stream()
@@ -223,7 +232,10 @@ public final class CaRotation implements AutoCloseable {
         });
     }
 
-    /** Returns the CA that issues client and admin certificates during the grace period; empty at any other time. */
+    /**
+     * Returns the public key hash of the new CA during a rotation's grace period, in which that CA already issues
+     * client and admin certificates but not node certificates. Returns empty at any other time.
+     */
     static Optional<SpkiPin> issuerDuringGrace(SystemRecords records) {
         return records.get(RECORD)
                 .map(found -> PkiRecordJson.read(found, Rotation.class))
@@ -304,7 +316,8 @@ public final class CaRotation implements AutoCloseable {
         changes.add(new Change(
                 from, last ? null : PkiRecordJson.write(authority(from).in(State.BELIEVED))));
         CaRecord signs = authority(to).in(State.SIGNS);
-        // in the last step all members have the key, so drop the shares
+        // after the last step every member has stored the key-encryption key, so delete the copies encrypted for each
+        // member
         changes.add(new Change(to, PkiRecordJson.write(last ? signs.with(null) : signs)));
         return new SystemTxn(conditions, changes);
     }

@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /** The role of a certificate's holder in the cluster, encoded in the certificate's OU and SAN URI. */
 public enum CertificateRole {
-    /** A cluster member, accepted on every port. */
+    /** The certificate identifies a cluster member, and is accepted on every port. */
     NODE,
-    /** A client of the etcd API, such as kube-apiserver. */
+    /** The certificate identifies a client of the etcd API, such as kube-apiserver. */
     CLIENT,
-    /** An operator, accepted by the etcd API and the admin port. */
+    /** The certificate identifies an operator, and is accepted by the etcd API and the admin API. */
     ADMIN;
 
     public String label() {

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 
 /**
  * The revocation list: certificates and members that are no longer trusted even though their certificates have not
- * expired. It is empty until {@link #follow} is called and then mirrors the system records. Thread-safe; lookups take
- * no lock.
+ * expired. It is empty until {@link #follow} is called, and then mirrors the revocations in the replicated cluster
+ * metadata. Thread-safe; lookups take no lock.
  */
 public final class DenyList {
     /**
-     * The prefix of revocation records. It is followed by a certificate's hexadecimal serial number, or by
-     * {@link #MEMBER} and a member ID.
+     * The name prefix of the system records that store revocations. It is followed by a certificate's hexadecimal
+     * serial number, or by {@link #MEMBER} and a member ID.
      */
     static final String RECORDS = "pki/revoked/";
 
@@ -39,8 +39,8 @@ public final class DenyList {
     }
 
     /**
-     * Returns whether the member is revoked. This applies to any certificate that it presents, because it could have
-     * issued itself new ones.
+     * Returns whether the member itself is revoked. Every certificate with its member ID is then rejected, because
+     * members hold the CA's key and could have issued themselves more certificates.
      */
     public boolean denies(long memberId) {
         return denied.contains(MEMBER + LeafIdentity.hex(memberId));

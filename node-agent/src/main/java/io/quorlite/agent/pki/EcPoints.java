@@ -10,7 +10,7 @@ import java.security.spec.ECPublicKeySpec;
 import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 
-/** Elliptic-curve keys, P-256 only. */
+/** Derives the public key from an elliptic-curve private key. Supports only the curve P-256. */
 final class EcPoints {
     private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
 

@@ -4,9 +4,9 @@ import io.quorlite.auth.Caller;
 import java.security.cert.X509Certificate;
 
 /**
- * Maps a client certificate to a caller for etcd authorization. A client certificate authenticates the user with its
- * name. Admin and node certificates have full access, because their holders can already back up and restore all data.
- * Stateless.
+ * Maps a TLS client certificate to the identity that etcd's authorization checks use. A certificate with the role
+ * {@code client} authenticates the etcd user with the certificate's name. Admin and node certificates have full access,
+ * because their holders can already back up and restore all data. Stateless.
  */
 public final class EtcdCaller {
     private EtcdCaller() {}

@@ -6,13 +6,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record {@code pki/cert/<serial>} of an issued certificate, used to list and revoke it.
+ * The description of an issued certificate, stored in the system record {@code pki/cert/<serial>} so that the
+ * certificate can be listed and revoked.
  *
  * @param serial the serial number, in hexadecimal
  * @param role {@code node}, {@code client} or {@code admin}
  * @param memberId the member ID, as 16 hexadecimal digits; null unless the role is {@code node}
- * @param keptBy the hexadecimal ID of the member whose directory stores the private key; null if unknown
- * @param issuer the pin of the issuing CA
+ * @param keptBy the hexadecimal ID of the member whose data directory stores the private key; null if unknown
+ * @param issuer the public key hash of the issuing CA
  */
 public record IssuedCertificate(
         String serial,
@@ -41,7 +42,10 @@ public record IssuedCertificate(
         return now.getEpochSecond() > notAfterSeconds;
     }
 
-    /** Returns the change that stores this record. It must be committed before the certificate is used. */
+    /**
+     * Returns the change that stores this record in the cluster metadata. The change must be committed before the
+     * certificate is used.
+     */
     SystemTxn.Change recordChange() {
         return new SystemTxn.Change(RECORDS + serial, PkiRecordJson.write(this));
     }

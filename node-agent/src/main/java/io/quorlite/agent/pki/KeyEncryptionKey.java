@@ -6,8 +6,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key that encrypts a CA's private key: 256 random bits, identical on all members. System records contain it only
- * in encrypted form, as a {@link KeyShare}.
+ * The key that encrypts a CA's private key: 256 random bits, identical on all members. Each member stores it in a local
+ * file. The replicated cluster metadata contains it only encrypted for individual members, as {@link KeyShare}s.
  */
 public final class KeyEncryptionKey {
     private static final int LENGTH = 32;
@@ -27,7 +27,7 @@ public final class KeyEncryptionKey {
         return new KeyEncryptionKey(bytes);
     }
 
-    /** Wraps 32 bytes derived from a key agreement. */
+    /** Creates a key from 32 bytes that were derived from an ECDH key agreement. */
     static KeyEncryptionKey of(byte[] agreed) {
         return new KeyEncryptionKey(agreed);
     }

@@ -22,11 +22,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages one member's key-encryption keys, which decrypt the CAs' private keys. Each CA has its own, so a member that
- * was removed before a CA was created cannot decrypt that CA's key. During a CA rotation the system records hold a
- * {@link KeyShare} for each member, and each member stores the keys in its directory before it reports that it trusts
- * the next CA. Thread-safe except for {@link #storeKeys}, which only the thread that manages the directory's certificates
- * may call.
+ * Manages one member's key-encryption keys, which decrypt the CAs' private keys. Each CA has its own key-encryption
+ * key, so a member that was removed before a CA was created cannot decrypt that CA's private key. During a CA rotation,
+ * the cluster metadata holds a copy of the key encrypted for each member (a {@link KeyShare}). Each member stores the
+ * keys in its {@code pki/} directory before it reports that it trusts the new CA.
+ *
+ * <p>Thread-safe except for {@link #storeKeys}, which only the thread that manages that directory's certificates may
+ * call.
  */
 public final class KeyEncryptionKeys {
     private final PkiDirectory directory;
@@ -55,10 +57,11 @@ public final class KeyEncryptionKeys {
     }
 
     /**
-     * Stores the key-encryption keys of all recorded CAs in the directory, with the signing CA's key in {@code kek}. A
-     * key is deleted only once it is no longer needed, so a crash between steps loses no key.
+     * Writes the key-encryption keys of all the cluster's CAs to this member's {@code pki/} directory; the signing CA's
+     * key goes to the file {@code kek}. A key file is deleted only once it is no longer needed, so a crash during this
+     * method loses no key.
      *
-     * @return the pins of the CAs whose private keys this member can decrypt
+     * @return the public key hashes of the CAs whose private keys this member can decrypt
      */
     Set<String> storeKeys() throws IOException {
         Set<String> opened = new HashSet<>();
@@ -119,10 +122,10 @@ public final class KeyEncryptionKeys {
     }
 
     /**
-     * The key-encryption key for a new CA, with a key share for each member.
+     * The key-encryption key for a new CA, and a copy of it encrypted for each member.
      *
-     * @param shares null if some member's version does not support key shares; {@code key} is then the existing key
-     *     that all members have
+     * @param shares the encrypted copies by member ID; null if some member's version does not support them, in which
+     *     case {@code key} is the existing key that all members have
      */
     record Next(KeyEncryptionKey key, @Nullable Map<String, KeyShare> shares) {}
 
@@ -133,8 +136,9 @@ public final class KeyEncryptionKeys {
     }
 
     /**
-     * During a CA rotation, creates key shares for members that have joined or renewed their certificates since the
-     * shares were made. Blocks until the shares are committed.
+     * During a CA rotation, encrypts the CAs' key-encryption keys for members that have no {@link KeyShare} that they
+     * can decrypt, because they have joined or renewed their certificates since the rotation started. Blocks until the
+     * new shares are committed.
      */
     void share(Set<Long> members) throws IOException {
         List<SystemRecord> all = records.list(CaRecords.AUTHORITIES);
@@ -160,8 +164,8 @@ public final class KeyEncryptionKeys {
     }
 
     /**
-     * Returns a key share for each of {@code members} that has published its public key. Reuses the shares in
-     * {@code known} that still match.
+     * Encrypts {@code key} for each of {@code members} that has published its public key, and returns the results by
+     * member ID. Reuses an entry of {@code known} if the member's public key is unchanged.
      */
     private Map<String, KeyShare> shares(KeyEncryptionKey key, Set<Long> members, Map<String, KeyShare> known) {
         Map<String, KeyShare> shares = new HashMap<>();

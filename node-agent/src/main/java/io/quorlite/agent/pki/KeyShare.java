@@ -14,11 +14,11 @@ import javax.crypto.KeyAgreement;
 
 /**
  * A key-encryption key, encrypted for one member with ECIES: only the holder of that member's private key can decrypt
- * it. Each share uses its own ephemeral EC key pair.
+ * it. Each instance uses its own ephemeral EC key pair.
  *
- * @param holder the pin of the public key in the member's certificate
+ * @param holder the hash of the public key in the member's certificate
  * @param ephemeral the ephemeral public key, in Base64
- * @param sealedKey the key as encrypted by {@link EncryptedKey}, in Base64
+ * @param sealedKey the key-encryption key as encrypted by {@link EncryptedKey}, in Base64
  */
 record KeyShare(String holder, String ephemeral, String sealedKey) {
     private static final String PURPOSE = "key share ";

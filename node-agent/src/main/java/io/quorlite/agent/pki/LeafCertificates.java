@@ -39,8 +39,8 @@ public final class LeafCertificates {
     public static final Duration LIFETIME = Duration.ofDays(365);
 
     /**
-     * How far a certificate's validity is backdated, for verifiers with slow clocks. This also helps clients that lack
-     * the {@link ReloadingTrust#CLOCK_SKEW_TOLERANCE} tolerance.
+     * How far the start of a certificate's validity is backdated, so that hosts with slow clocks accept it. Nodes also
+     * allow {@link ReloadingTrust#CLOCK_SKEW_TOLERANCE}, but other clients do not.
      */
     static final Duration BACK_DATED = Duration.ofMinutes(15);
 

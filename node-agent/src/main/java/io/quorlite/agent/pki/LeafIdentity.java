@@ -22,7 +22,7 @@ import javax.naming.ldap.Rdn;
  * @param name the holder's name, as in the CN
  */
 public record LeafIdentity(long clusterId, CertificateRole role, long memberId, String name) {
-    private static final int URI = 6; // RFC 5280 4.2.1.6: GeneralName's choices
+    private static final int URI = 6; // the type number of a URI among subject alternative names, RFC 5280 4.2.1.6
     private static final Pattern FORM =
             Pattern.compile("spiffe://([0-9a-f]{16})/(node|client|admin)/([A-Za-z0-9._-]{1,64})");
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{16}");
@@ -40,7 +40,7 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
     }
 
     /**
-     * Validates a name. Call this before creating anything with that name.
+     * Validates a node, client or admin name. Call this before creating anything with that name.
      *
      * @param source the option or setting that supplied the name, for the error message
      * @throws AgentException if the name is not valid in a certificate

@@ -7,8 +7,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A cache of the latest certificate that each member has published. It is empty until {@link #follow} is called and
- * then mirrors the system records. Thread-safe; lookups take no lock.
+ * A cache of the description of each member's current certificate, which the members publish in the replicated cluster
+ * metadata. It is empty until {@link #follow} is called, and then mirrors that metadata. Thread-safe; lookups take no
+ * lock.
  */
 final class MemberCertificates {
     private volatile Map<String, NodeCertificate> published = Map.of();

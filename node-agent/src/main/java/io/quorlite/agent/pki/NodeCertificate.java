@@ -11,14 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's current certificate and trusted CAs, published in the record {@code pki/node/<member id>}. The member
- * itself updates the record whenever they change.
+ * A description of a member's current certificate and trusted CAs. The member publishes it in the system record
+ * {@code pki/node/<member id>}, and updates it whenever either changes.
  *
- * @param issuer the pin of the CA that signed the member's certificate
- * @param believed the pins of the CAs that the member trusts
- * @param notBeforeSeconds 0 in records written by older versions
- * @param key the certificate's public key in Base64, used to encrypt secrets for this member; null if written by a
- *     version without {@link KeyShare}
+ * @param issuer the public key hash of the CA that signed the member's certificate
+ * @param believed the public key hashes of the CAs that the member trusts
+ * @param notBeforeSeconds the start of the certificate's validity, in seconds since the epoch; 0 if an older version
+ *     wrote the record
+ * @param key the certificate's public key in Base64, used to encrypt secrets for this member; null if a version without
+ *     {@link KeyShare} wrote the record
  */
 public record NodeCertificate(
         String memberId,
@@ -53,21 +54,28 @@ public record NodeCertificate(
     }
 
     /**
-     * Returns a copy that lists only the CAs in {@code pins}, whose private keys the member can decrypt. A CA must not
-     * start signing before every member can decrypt its key.
+     * Returns a copy that reports as trusted only the CAs in {@code pins}: the public key hashes of the CAs whose
+     * private keys this member can decrypt. A CA rotation waits for these reports, and a CA must not start signing
+     * before every member can decrypt its key.
      */
     NodeCertificate limitedToCas(Set<String> pins) {
         List<String> ready = believed.stream().filter(pins::contains).toList();
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, ready, notBeforeSeconds, key);
     }
 
-    /** Returns the member's record exactly as stored, without filling in a missing start time. */
+    /**
+     * Returns the certificate description that the member has published, or empty if there is none. Unlike
+     * {@link #all}, it leaves {@code notBeforeSeconds} at 0 if an older version wrote the record.
+     */
     static Optional<NodeCertificate> find(SystemRecords records, long memberId) {
         return records.get(RECORDS + LeafIdentity.hex(memberId))
                 .map(found -> PkiRecordJson.read(found, NodeCertificate.class));
     }
 
-    /** Returns the records of all members that have published one, including members that have since left. */
+    /**
+     * Returns the certificate descriptions that members have published, including those of members that have since left
+     * the cluster.
+     */
     public static List<NodeCertificate> all(SystemRecords records) {
         return records.list(RECORDS).stream()
                 .map(found -> PkiRecordJson.read(found, NodeCertificate.class).withStart(records))
@@ -75,8 +83,9 @@ public record NodeCertificate(
     }
 
     /**
-     * Fills in a missing start time from the issued-certificate record. Without that record, assumes the latest
-     * possible start, which is the expiry time.
+     * Returns this record with {@code notBeforeSeconds} filled in, if an older version omitted it. The value comes from
+     * the certificate's {@link IssuedCertificate} record or, if there is none, is the latest possible one: the expiry
+     * time.
      */
     private NodeCertificate withStart(SystemRecords records) {
         if (notBeforeSeconds != 0) {

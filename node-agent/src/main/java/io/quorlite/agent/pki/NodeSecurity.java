@@ -22,18 +22,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's TLS state: the certificate that its ports present, the checks on their peers and clients, and certificate
- * renewal.
+ * A node's TLS state: the certificate that its ports present, the certificate checks for peers and clients, and
+ * certificate renewal.
  *
- * <p>Call {@link #open}, then open the datastore with {@link #peerSecurity}, then call {@link #attach}. For
- * {@code init}, call {@link #initialise} before {@code attach}: only an open datastore knows its IDs, and until then
- * the peer port rejects all connections. A joining node calls {@link #accept} before it opens its datastore.
- * Thread-safe except for {@link #initialise} and {@link #accept}.
+ * <p>Call {@link #open}, then open the datastore with {@link #peerSecurity}, then call {@link #attach}. On the first
+ * node of a new cluster, call {@link #initialise} before {@code attach}. It needs the open datastore's cluster and
+ * member IDs, and until it has run, the peer port rejects all connections. A joining node calls {@link #accept} before
+ * it opens its datastore.
+ *
+ * <p>Thread-safe except for {@link #initialise} and {@link #accept}.
  */
 public final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
-    /** The holder names in the client and (below) admin certificates that every member's directory contains. */
+    /**
+     * The name (CN) in the etcd client certificate that every member's {@code pki/} directory contains. {@link #ADMIN}
+     * is the name in its admin certificate.
+     */
     static final String CLIENT = "etcd-client";
 
     static final String ADMIN = "admin";
@@ -110,10 +115,11 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * Creates a cluster's PKI on its first node: records the CA with its encrypted key, and issues a node, a client and
-     * an admin certificate. Safe to call again after a crash, in which case a recorded CA is reused. The CA of an
-     * abandoned attempt is replaced if the user has since supplied another one or its key-encryption key is lost.
-     * Blocks until the records are committed.
+     * Creates a cluster's PKI on its first node: stores the CA with its encrypted private key in the cluster metadata,
+     * and issues a node, a client and an admin certificate. Blocks until all that is committed.
+     *
+     * <p>Safe to call again after a crash. A CA that an earlier call stored is then reused, unless the user has since
+     * supplied another CA, or the key-encryption key for its private key is lost.
      *
      * @param authority a CA supplied by the user; null to generate one
      */
@@ -122,7 +128,8 @@ public final class NodeSecurity implements AutoCloseable {
             throws IOException, CertificateException {
         CaRecords authorities = new CaRecords(records);
         if (directory.hasKeyEncryptionKey()) {
-            // adopt the key of a CA that had only just become the signer
+            // if a CA rotation had just switched the signing CA, pki/kek may still hold the previous CA's key: update
+            // it
             var unused = new KeyEncryptionKeys(directory, records).storeKeys();
         }
         KeyEncryptionKey kek = directory.keyEncryptionKey().orElse(null);
@@ -148,8 +155,8 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * Lifts this member's revocation. A revoked member may be its cluster's only survivor, and as the first member of a
-     * new cluster it must be able to admit nodes.
+     * Deletes this member's entry from the revocation list. A revoked member may be its old cluster's only survivor,
+     * and as the first member of a new cluster it must be trusted by the nodes that join.
      */
     private static void liftRevocation(LeafIdentity self, SystemRecords records) throws IOException {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
@@ -159,7 +166,10 @@ public final class NodeSecurity implements AutoCloseable {
         }
     }
 
-    /** Returns whether no other member has published a certificate. Replacing the CA would lock such a member out. */
+    /**
+     * Returns whether no other member has published a certificate in the cluster metadata. Only then may the CA be
+     * replaced, because that would invalidate the other members' certificates.
+     */
     private static boolean isAlone(LeafIdentity self, SystemRecords records) {
         return NodeCertificate.all(records).stream()
                 .allMatch(told -> told.memberId().equals(LeafIdentity.hex(self.memberId())));
@@ -174,7 +184,10 @@ public final class NodeSecurity implements AutoCloseable {
         return isSignedBy(authority, new CaRecords(records));
     }
 
-    /** Records {@code authority} as the signing CA and deletes all other CA records. */
+    /**
+     * Stores {@code authority} in the cluster metadata as the CA that signs certificates, and deletes all other CAs
+     * there.
+     */
     private static void recordCa(SystemRecords records, ClusterCa authority, KeyEncryptionKey kek) throws IOException {
         String name = CaRecords.recordName(authority.pin());
         List<Condition> unchanged = new ArrayList<>();
@@ -210,7 +223,10 @@ public final class NodeSecurity implements AutoCloseable {
         return credentials;
     }
 
-    /** Stores the credentials granted to a joining node, which completes its PKI directory. */
+    /**
+     * Stores the key pair, certificate, trusted CAs and key-encryption key of a joining node whose join request was
+     * accepted, and starts using them for TLS.
+     */
     public void accept(
             KeyPair keys, List<X509Certificate> chain, List<X509Certificate> authorities, KeyEncryptionKey kek)
             throws IOException {

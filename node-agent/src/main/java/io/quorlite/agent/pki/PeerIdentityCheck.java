@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * The certificate check of the peer port. A certificate from the trusted CA is not enough: it must be an unrevoked node
  * certificate of this cluster, for the member ID that the peer claims.
  *
- * <p>Validity dates do not disconnect members. A cluster may have been down past the expiry of its certificates, which
- * can be renewed only with a leader, or a clock may be wrong. A member's latest certificate (the one in the system
- * records, or a newer one) is therefore accepted outside its validity period. This is safe because a member's
- * revocation names its ID and is permanent. No other certificate gets this exemption: removed nodes and nodes that
- * never joined have no record, and a key copied before the last renewal belongs to an older certificate.
+ * <p>A member's latest certificate (the one that it published in the cluster metadata, or a newer one) is accepted even
+ * outside its validity period. Otherwise a wrong clock would disconnect members, and a cluster that was down until its
+ * certificates expired could never elect the leader that renewal needs. This is safe because a member's revocation
+ * names its ID and is permanent. No other certificate gets this exemption: removed nodes and nodes that never joined
+ * have no published certificate, and a key that was stolen before the last renewal belongs to an older certificate.
  *
  * <p>An established connection may outlive its certificate by an hour, which leaves time to reconnect with the renewed
  * certificate.
@@ -31,9 +31,10 @@ public final class PeerIdentityCheck implements CertificateCheck {
     private final InstantSource clock;
 
     /**
-     * Creates the check.
+     * Creates the peer certificate check.
      *
-     * @param clusterId supplies this cluster's ID, which at the first start is not known until later
+     * @param clusterId supplies this cluster's ID; it is a supplier because a new cluster's ID is not known until the
+     *     datastore has opened
      */
     PeerIdentityCheck(LongSupplier clusterId, DenyList denyList, MemberCertificates members, InstantSource clock) {
         this.clusterId = clusterId;
@@ -72,8 +73,8 @@ public final class PeerIdentityCheck implements CertificateCheck {
     }
 
     /**
-     * Returns why a certificate outside its validity period is rejected, or null if it is accepted as the member's
-     * latest.
+     * Decides on a peer certificate that is outside its validity period. Returns null (accepted) if it is the member's
+     * latest certificate, and otherwise the reason for rejecting it.
      */
     private @Nullable String dateProblem(X509Certificate certificate, long memberId) {
         Instant start = certificate.getNotBefore().toInstant();

@@ -112,7 +112,8 @@ public final class PkiDirectory {
                 DurableFile.rename(directory.resolve(name + ".next"), directory.resolve(name));
                 return key;
             }
-            DurableFile.delete(directory.resolve(name + ".next")); // its certificate was never stored
+            // a crash interrupted the replacement before the new key's certificate was stored
+            DurableFile.delete(directory.resolve(name + ".next"));
         }
         PrivateKey key = Pem.privateKey(Files.readString(directory.resolve(name)));
         if (!publicOf(key).equals(certified)) {
@@ -122,8 +123,8 @@ public final class PkiDirectory {
     }
 
     /**
-     * Writes the new key, which is the first step of {@link #store}. Call this before requesting a certificate to check
-     * that the directory is writable.
+     * Writes a new private key to {@code <role>.key.next}, which is the first step of replacing a key and its
+     * certificate. Call this before issuing the certificate, to check that the directory is writable.
      */
     void prepare(CertificateRole role, PrivateKey key) throws IOException {
         write(role.label() + ".key.next", Pem.of(key), DurableFile.OWNER_ONLY);
@@ -137,9 +138,9 @@ public final class PkiDirectory {
     }
 
     /**
-     * Moves the leaf certificates and their keys to a new subdirectory and returns its path. The CA file and the
-     * key-encryption key stay, so the next start issues new certificates. That also holds after a crash during the
-     * move, because the node certificate is moved first.
+     * Moves the node, client and admin certificates and their keys to a new subdirectory, and returns its path. The CA
+     * file and the key-encryption key stay, so the node issues new certificates at its next start. The node certificate
+     * is moved first, so that this also happens after a crash during the move.
      */
     public Path setAside() throws IOException {
         String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
@@ -156,7 +157,7 @@ public final class PkiDirectory {
         return aside;
     }
 
-    /** Deletes the files created by an abandoned first start, including the key-encryption keys. */
+    /** Deletes the certificates, private keys and key-encryption keys that a node's failed first start left behind. */
     public void clear() throws IOException {
         for (CertificateRole role : CertificateRole.values()) {
             DurableFile.delete(directory.resolve(role.label() + ".crt"));
@@ -169,8 +170,8 @@ public final class PkiDirectory {
     }
 
     /**
-     * Returns whether the key-encryption key file exists. A CA key encrypted with it cannot be decrypted in any other
-     * way.
+     * Returns whether the file {@code kek} exists. It holds the key-encryption key, without which the CA's private key
+     * cannot be decrypted.
      */
     public boolean hasKeyEncryptionKey() {
         return Files.exists(directory.resolve(KEK));
@@ -197,7 +198,7 @@ public final class PkiDirectory {
             try {
                 keys.add(KeyEncryptionKey.parse(Files.readString(file)));
             } catch (NoSuchFileException e) {
-                // just deleted because it is no longer needed
+                // another thread has just deleted this key file because it is no longer needed
             }
         }
         return keys;
@@ -211,7 +212,10 @@ public final class PkiDirectory {
         }
     }
 
-    /** Deletes the {@code kek-*} files. Call once {@code kek} is the only key still needed. */
+    /**
+     * Deletes the {@code kek-*} files, which hold each CA's key-encryption key during a CA rotation. Call this once
+     * only the signing CA remains, whose key is in the file {@code kek}.
+     */
     void deleteRotationKeys() throws IOException {
         for (Path file : rotationKeys()) {
             DurableFile.delete(directory.resolve(String.valueOf(file.getFileName())));
@@ -248,7 +252,10 @@ public final class PkiDirectory {
         return keys;
     }
 
-    /** Deletes the key that {@link #joinKeys} stored, which ends the join attempt. */
+    /**
+     * Deletes the private key that {@link #joinKeys} stored for a joining node. A later join then uses a new key, so
+     * the cluster does not treat it as a retry.
+     */
     public void deleteJoinKeys() throws IOException {
         DurableFile.delete(directory.resolve(JOIN_KEY));
     }

@@ -8,8 +8,8 @@ import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes and decodes system records as JSON. Unknown fields are ignored; missing fields become null, 0 or false.
- * Thread-safe.
+ * Encodes and decodes the JSON system records (replicated cluster metadata) for certificates and joins. Unknown fields
+ * are ignored; missing fields become null, 0 or false. Thread-safe.
  */
 public final class PkiRecordJson {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();

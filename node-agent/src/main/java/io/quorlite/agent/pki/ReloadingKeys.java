@@ -12,8 +12,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key manager that gives each handshake the newest credentials. Each alias names one generation of credentials. The
- * last few generations are retained, so a handshake that chose its alias just before a reload still gets a matching key
+ * A key manager that gives each TLS handshake the node's newest key and certificate. Each renewal gets a new key alias.
+ * The last few aliases stay valid, so a handshake that chose its alias just before a renewal still gets a matching key
  * and certificate. Thread-safe.
  */
 final class ReloadingKeys extends X509ExtendedKeyManager {
@@ -21,7 +21,7 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
 
     private record Generation(String alias, Credentials credentials) {}
 
-    /** Newest first. */
+    /** The current credentials and the last few that they replaced, each with its key alias, newest first. */
     private volatile List<Generation> generations = List.of();
 
     private long count;

@@ -29,8 +29,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class ReloadingTrust extends X509ExtendedTrustManager {
     /**
-     * How early a certificate is accepted, in addition to its backdating, so that a clock that is ten minutes off does
-     * not isolate a node.
+     * How long before the start of its validity a certificate is accepted. It adds to the backdating of that start at
+     * issue, so that a node whose clock is ten minutes off can still connect.
      */
     static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofMinutes(15);
 

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a node's certificates on a background thread, at startup and periodically. A certificate is replaced late in
- * its lifetime or after the signing CA has changed. Also updates the trusted CAs from the system records. A node signs
- * its own certificates, since it can decrypt the CA's key, and uses a new certificate only after its record is
- * committed.
+ * Renews a node's certificates on a background thread, which checks them at startup and periodically. A certificate is
+ * replaced late in its lifetime or after the signing CA has changed. The thread also updates the node's trusted CAs
+ * from the replicated cluster metadata. A node signs its own certificates, since it can decrypt the CA's key, and uses
+ * a new certificate only after it has been recorded in the cluster metadata.
  */
 final class Renewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
@@ -54,13 +54,22 @@ final class Renewal implements AutoCloseable {
     private final RenewalSettings settings;
     private final InstantSource clock;
     private final ScheduledExecutorService thread;
-    /** Whether a check has been requested and has not started yet. One check covers all earlier record changes. */
+    /**
+     * Whether a renewal check has been requested and has not started yet. Further requests are dropped meanwhile,
+     * because that check will see all changes to the cluster metadata until then.
+     */
     private final AtomicBoolean checkRequested = new AtomicBoolean();
 
-    /** Whether this member cannot yet decrypt some CA's key, because the leader has not created a key share for it. */
+    /**
+     * Whether this member cannot yet decrypt the private key of one of the trusted CAs, because the leader has not yet
+     * encrypted that CA's key-encryption key for this member (see {@link KeyShare}).
+     */
     private volatile boolean lacksKey;
 
-    /** The next CA during the grace period of a rotation, if this member can decrypt its key. It issues client and admin certificates. */
+    /**
+     * The new CA during the grace period of a CA rotation, in which it issues client and admin certificates but not yet
+     * node certificates. Empty at other times, and if this member cannot decrypt that CA's private key.
+     */
     private volatile Optional<ClusterCa> clientIssuer = Optional.empty();
 
     private long retryMillis = RETRY_MILLIS_MIN; // confined to the renewal thread
@@ -105,7 +114,10 @@ final class Renewal implements AutoCloseable {
         records.listen(this::onRecordsChanged);
     }
 
-    /** Requests a check if the CA records no longer match this node's state. Runs on the apply thread. */
+    /**
+     * Requests a renewal check if the trusted or signing CAs in the cluster metadata differ from those that this node
+     * uses, or if this node still lacks a CA's key. Runs on the apply thread.
+     */
     private void onRecordsChanged() {
         boolean same = locallyTrustedCas().equals(Set.copyOf(authorities.trusted()))
                 && identity.credentials().map(this::isIssuedBySigningCa).orElse(true)
@@ -128,7 +140,7 @@ final class Renewal implements AutoCloseable {
         return Set.copyOf(identity.trustedCas());
     }
 
-    /** Schedules the next check, replacing any that is already scheduled. Call on the renewal thread. */
+    /** Schedules the next renewal check, replacing any that is already scheduled. Call on the renewal thread. */
     private void scheduleCheck(long millis) {
         if (next != null) {
             next.cancel(false);
@@ -141,8 +153,8 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Runs a check and schedules the next one. A failed check is retried soon with backoff, because a joining node's
-     * first check may run before it can reach the cluster.
+     * Runs a renewal check and schedules the next one. A failed check is retried soon with backoff, because a joining
+     * node's first check may run before it can reach the cluster.
      */
     private void checkAndReschedule() {
         checkRequested.set(false);
@@ -182,15 +194,18 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Updates the trusted CAs, renews due certificates, publishes this node's certificate and prunes expired records.
+     * Runs one renewal check: updates the trusted CAs, renews the certificates that are due, publishes this node's
+     * certificate in the cluster metadata, and deletes the records of long-expired certificates.
      */
     synchronized void check() throws IOException, CertificateException {
-        // The local records may be stale, for example at startup, and a dropped CA must not become trusted again.
+        // Catch up with the cluster first: stale local metadata, for example at startup, could make this node trust a
+        // dropped CA again.
         DatastoreWaits.get(records.sync(), "reading the cluster metadata");
         updateTrustedCas(authorities.trusted());
         warnOfCaExpiry();
         Set<String> opened =
-                storeKeys(); // before renewal: the key share is encrypted for the current certificate's key
+                // before renewal, because the key-encryption key was encrypted for the current certificate's key
+                storeKeys();
         IOException failure = renew(this::isDue);
         publish(opened);
         List<SystemTxn.Change> forgotten = new Revocations(records, clock).expiredDeletions();
@@ -223,8 +238,8 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Renews each role's certificate if it is due. A failure for one role does not affect the others. Returns the first
-     * failure, or null if there was none.
+     * Renews those of the node, client and admin certificates for which {@code due} is true. A failure for one
+     * certificate does not affect the others. Returns the first failure, or null if there was none.
      */
     private @Nullable IOException renew(Predicate<Credentials> due) {
         IOException failure = null;
@@ -266,8 +281,8 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Publishes this node's certificate and trusted CAs in the system records. CA rotation waits for this record, and
-     * {@code certs status} displays it.
+     * Publishes a description of this node's certificate and trusted CAs in the cluster metadata. A CA rotation waits
+     * for every member's description, and {@code node-agent certs status} displays it.
      */
     private void publish(Set<String> opened) throws IOException {
         Credentials shown = identity.credentials().orElse(null);
@@ -327,8 +342,8 @@ final class Renewal implements AutoCloseable {
     }
 
     /**
-     * Returns whether a new certificate would expire later than this one, which is not the case if this one expires
-     * with its CA.
+     * Returns whether renewing {@code certificate} would give a later expiry time. It would not if the certificate
+     * already expires together with its CA.
      */
     private boolean canLiveLonger(X509Certificate certificate) {
         return signing()
@@ -368,7 +383,11 @@ final class Renewal implements AutoCloseable {
                 .orElse(true);
     }
 
-    /** Node certificates stay with the old CA during the grace period, because clients with the old files trust no other. */
+    /**
+     * Returns the new CA if it should issue certificates for {@code role} during a CA rotation's grace period;
+     * otherwise empty. Node certificates stay with the old CA during that period, because clients that still have the
+     * old CA file trust no other.
+     */
     private Optional<ClusterCa> issuerDuringGrace(CertificateRole role) {
         return role == CertificateRole.NODE ? Optional.empty() : clientIssuer;
     }
@@ -401,7 +420,8 @@ final class Renewal implements AutoCloseable {
         long keptBy = self().map(LeafIdentity::memberId).orElse(holder.memberId());
         KeyPair keys = LeafCertificates.newKeys();
         Issue issue = CaRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());
-        // write the key first, or each retry on a full disk would leave a record
+        // write the key before recording the certificate; otherwise each retry on a full disk would add an unused
+        // certificate to the cluster metadata
         directory.prepare(holder.role(), keys.getPrivate());
         DatastoreWaits.get(
                 records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Revokes certificates. Every member closes the holders' connections within seconds. A member is also revoked by its
- * ID. Revocation is not enough for a compromised member, because it held the key-encryption key for the CA's private
- * key: only a CA rotation locks it out permanently.
+ * Revokes certificates by adding them to the revocation list in the replicated cluster metadata. Every member then
+ * closes the holders' connections within seconds. Revoking a member also revokes its member ID, and so any certificate
+ * with that ID. Revocation is not enough for a compromised member, because it could decrypt the CA's private key: only
+ * a CA rotation locks it out permanently.
  */
 public final class Revocations {
     private final SystemRecords records;
@@ -32,7 +33,7 @@ public final class Revocations {
     }
 
     /**
-     * The record of a revocation.
+     * An entry of the revocation list, for either a certificate or a member ID.
      *
      * @param notAfter the certificate's expiry in seconds since the epoch; 0 for a member ID, whose revocation is
      *     permanent
@@ -40,8 +41,8 @@ public final class Revocations {
     public record Revoked(String name, String reason, long at, long notAfter) {}
 
     /**
-     * Returns the changes that revoke a member, its unexpired certificates, and the certificates whose keys are stored
-     * in its directory. The list is capped to fit in one transaction.
+     * Returns the changes to the cluster metadata that revoke a member's ID, its unexpired certificates, and the
+     * certificates whose keys are stored in its data directory. The list is capped to fit in one transaction.
      */
     public List<Change> ofMember(long memberId, String reason) {
         String id = LeafIdentity.hex(memberId);
@@ -60,9 +61,10 @@ public final class Revocations {
     }
 
     /**
-     * Returns the changes still needed to revoke these members and the certificates whose keys are stored in their
-     * directories. The list may exceed one transaction. Member IDs come first, because they override any certificate,
-     * followed by the certificates, newest first.
+     * Returns the changes to the cluster metadata that are still needed to revoke these members and the certificates
+     * whose keys are stored in their data directories. The list may be too long for one transaction. It starts with the
+     * member IDs, because a revoked ID rejects all of that member's node certificates; the certificates follow, newest
+     * first.
      */
     public List<Change> pendingRevocations(Set<Long> memberIds, String reason) {
         List<Change> changes = new ArrayList<>();
@@ -82,7 +84,10 @@ public final class Revocations {
         return changes;
     }
 
-    /** Returns the changes that revoke all still valid client and admin certificates with the given name. */
+    /**
+     * Returns the changes to the cluster metadata that revoke all valid client and admin certificates with the given
+     * name.
+     */
     public List<Change> ofHolder(String name, String reason) {
         return validCertificates(certificate ->
                         certificate.memberId() == null && certificate.name().equals(name))
@@ -113,15 +118,16 @@ public final class Revocations {
                 .orElse(OptionalLong.empty());
     }
 
-    /** Revokes a member. Blocks until that is committed. */
+    /** Revokes a member's ID and certificates, and blocks until the revocation is committed. */
     public void revokeMember(long memberId, String reason) throws IOException {
         DatastoreWaits.get(
                 records.commit(new SystemTxn(List.of(), ofMember(memberId, reason))), "revoking certificates");
     }
 
     /**
-     * Returns the changes that delete the issue and revocation records of long-expired certificates, which are rejected
-     * anyway. Member revocations are never deleted, because peers accept a member's certificate after its expiry.
+     * Returns the changes that delete long-expired certificates, which are rejected anyway, from the lists of issued
+     * and of revoked certificates. Revocations of member IDs are never deleted, because peers accept a member's latest
+     * certificate even after it has expired.
      */
     List<Change> expiredDeletions() {
         Instant mine = clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
@@ -138,9 +144,10 @@ public final class Revocations {
     }
 
     /**
-     * Returns a time that at least two members' clocks have passed (one, in a single-node cluster), judging by their
-     * certificates' start times. Otherwise one clock that is years ahead could prune the revocations of certificates
-     * that are still valid.
+     * Returns the second latest start of validity among the members' certificates (the only one in a single-node
+     * cluster). At least two members' clocks have reached this time, so it is a safe limit for deleting expired
+     * revocations. One clock that is years ahead could otherwise delete the revocations of certificates that are still
+     * valid.
      */
     private Instant secondLatestStart() {
         List<Instant> starts = NodeCertificate.all(records).stream()

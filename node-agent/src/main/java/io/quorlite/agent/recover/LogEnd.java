@@ -4,11 +4,11 @@ import io.quorlite.datastore.LogPosition;
 import java.util.List;
 
 /**
- * The end position of a stopped member's Raft log, in the form that {@code recover inspect} writes for comparison on
- * another host.
+ * The last term and index of a stopped member's Raft log. {@code node-agent recover inspect} writes it, so that the
+ * logs of members on different hosts can be compared.
  *
  * @param clusterId 16 hexadecimal digits, as is {@code memberId}
- * @param members the names of the members in this member's configuration
+ * @param members the names of the members in this member's Raft configuration
  */
 public record LogEnd(
         String clusterId,

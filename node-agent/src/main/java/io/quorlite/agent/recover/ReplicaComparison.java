@@ -4,7 +4,10 @@ import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
 import java.util.List;
 
-/** Checks whether a replica is the most up to date one, and so the right one to recover from. Pure. */
+/**
+ * Checks, before a cluster is recovered from one surviving member, that no other known member has a more up-to-date
+ * Raft log. Does no I/O.
+ */
 public final class ReplicaComparison {
     private ReplicaComparison() {}
 
@@ -38,7 +41,10 @@ public final class ReplicaComparison {
         }
     }
 
-    /** Returns the names of the members whose logs were not inspected. Entries that only they have will be lost. */
+    /**
+     * Returns the names of the members whose Raft logs were not compared with {@code own}. Entries that only those
+     * members have will be lost in the recovery.
+     */
     public static List<String> uninspected(LogEnd own, List<LogEnd> others) {
         return own.members().stream()
                 .filter(name -> !name.equals(own.name())

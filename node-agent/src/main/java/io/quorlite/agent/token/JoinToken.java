@@ -12,17 +12,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token that {@code add-node} prints and {@code join} accepts. It holds the cluster's addresses, its CA pins and
- * the secret that authorizes a join. {@link TokenCodec} defines the compact text form. A plain form,
- * {@code host:port/id.secret/sha256:…}, can be typed by hand and omits the cluster ID, role and expiry, which the
- * cluster already knows.
+ * The token that {@code node-agent add-node} prints and {@code node-agent join} accepts. It holds the cluster's
+ * addresses, the hashes of its CAs' public keys, and the secret that authorizes a join. {@link TokenCodec} defines the
+ * compact text form. A plain form, {@code host:port/id.secret/sha256:…}, can be typed by hand and omits the cluster ID,
+ * role and expiry, which the cluster already knows.
  *
  * @param clusterId 0 if the token does not include it
- * @param pins the pins of the CAs, one of which must have signed the cluster's certificates; two during a CA rotation
+ * @param pins the public key hashes of the CAs, one of which must have signed the cluster's certificates; two during a
+ *     CA rotation
  * @param role the role for the joining node; null to let the cluster choose
  * @param expires the expiry time in whole seconds, or the epoch if the token does not include it. Informational: the
- *     cluster's record is authoritative
- * @param endpoints the members' admin addresses, with IP addresses in canonical form
+ *     cluster enforces the expiry time that it has stored
+ * @param endpoints the members' admin API addresses, with IP addresses in canonical form
  */
 public record JoinToken(
         long clusterId,
@@ -77,7 +78,8 @@ public record JoinToken(
     }
 
     /**
-     * Parses the compact or the plain form. Ignores whitespace, such as line breaks that a terminal inserted.
+     * Parses a token in either form: compact ({@code nat1_…}) or plain ({@code host:port/id.secret/sha256:…}). Ignores
+     * whitespace, such as line breaks that a terminal inserted.
      *
      * @throws MalformedTokenException if the text is not a token or is truncated
      */
@@ -101,7 +103,10 @@ public record JoinToken(
                                 + Suggestion.on("a member", "add-node"));
     }
 
-    /** Returns the compact form, including the secret. Never log it. */
+    /**
+     * Returns the token as the string that a user passes to {@code node-agent join}, starting with {@link #PREFIX}. It
+     * includes the secret, so never log it.
+     */
     public String text() {
         return PREFIX + TokenCodec.encode(this);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TokenCodec {
     private static final int VERSION = 1;
-    private static final int LENGTH_END = 3; // version and length
+    private static final int LENGTH_END = 3; // the number of bytes in the version and length fields
     private static final int BYTES_MAX = 4096;
     private static final int CRC_BYTES = 4;
     private static final int NAME = 1;

@@ -55,7 +55,8 @@ final class Collector {
                 .POST(HttpRequest.BodyPublishers.ofString(json(spans)))
                 .build();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        // The HTTP client's own timeout is not used because it ends when the response headers arrive.
+        // The HTTP client's own timeout is not used, because it covers only the wait for the response headers and not
+        // the body.
         CompletableFuture<HttpResponse<Void>> answer = client.sendAsync(
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(

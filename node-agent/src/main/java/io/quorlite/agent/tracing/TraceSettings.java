@@ -42,7 +42,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // reported below
+            // the exception below also covers a syntax error
         }
         throw configuration.invalid(
                 Key.TRACING_ENDPOINT,

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/** The file in the data directory that stores the state of the node's upgrade or rollback. */
+/** The file in the data directory that stores the {@link UpgradeState} of the node's upgrade or rollback. */
 public final class ChangeFile {
     private final Path directory;
 
@@ -45,8 +45,8 @@ public final class ChangeFile {
     }
 
     /**
-     * Returns the last change, whatever its outcome, or empty if there has been none since the last upgrade was
-     * finalized.
+     * Returns the state of this node's most recent upgrade or rollback, whatever its outcome. Returns empty if there
+     * has been none since the last upgrade was finalized.
      */
     public Optional<UpgradeState> read() throws IOException {
         return Files.exists(file())

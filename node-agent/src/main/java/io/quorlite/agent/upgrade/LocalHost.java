@@ -23,13 +23,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Controls the node on this host: through its system service if one is installed, otherwise as a background process.
+ * Stops and starts the node on this host during an upgrade or rollback: through its system service if one is installed,
+ * otherwise as a background process.
  */
 final class LocalHost implements NodeHost {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
     private static final Duration CALL = Duration.ofSeconds(10);
 
-    /** How long a node that has just started or lost its leader gets to find a leader. */
+    /**
+     * How long to wait for a running node to become ready before it counts as not serving. The node may have just
+     * started or lost its leader.
+     */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(10);
 
     private final DataFolder folder;
@@ -39,7 +43,7 @@ final class LocalHost implements NodeHost {
     private final Path kept;
 
     /**
-     * Creates the controller.
+     * Creates the controller for the node in {@code folder}.
      *
      * @param startMax the maximum time for a started node to become ready
      */
@@ -54,7 +58,8 @@ final class LocalHost implements NodeHost {
     /**
      * Checks that this process could start the node again after stopping it.
      *
-     * @throws AgentException if that requires another user, or an unmanaged service supervises the node
+     * @throws AgentException if that requires another user, or if the node runs under a system service that node-agent
+     *     did not install
      */
     void requireOwn() throws IOException {
         Optional<InstalledService> service = InstalledService.of(folder);
@@ -102,7 +107,7 @@ final class LocalHost implements NodeHost {
                 service.isEmpty() ? program : program.startedBy(service.get().definition(program.command())));
     }
 
-    /** Returns the program that the node runs, or empty if the node is not running or not ready. */
+    /** Returns the binary that the node runs, or empty if the node is not running or not ready to serve clients. */
     Optional<NodeBinary> serving() throws IOException, InterruptedException {
         if (background.process().isEmpty()) {
             return Optional.empty();
@@ -116,7 +121,8 @@ final class LocalHost implements NodeHost {
     }
 
     /**
-     * Returns this process's own version as the upgrade target, with the arguments and environment of {@code before}.
+     * Returns the upgrade target: the binary that runs this command, combined with the arguments and environment of
+     * {@code before}, the binary that the node runs now.
      */
     NodeBinary thisProgram(NodeBinary before) throws IOException {
         NodeBinary own = before.replacedBy(BackgroundProcess.launcher(), Version.current(), System.getenv());

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A version of {@code node-agent} together with how it was started, so that it can be started in the same way again.
  *
- * @param command the launcher, or the JVM with its options if there is no launcher
+ * @param command the launcher script, or the JVM with its options if there is no launcher
  * @param arguments the arguments after the command, starting with {@code run}
  * @param environment the environment variables that affect the node
  * @param directory the working directory
- * @param service the definition of the system service that starts the node; empty for the package's own unit; null if
- *     there is no service
+ * @param service the definition of the system service that starts the node; empty if the service is the systemd unit
+ *     that the OS package installs; null if there is no service
  */
 public record NodeBinary(
         String version,
@@ -51,7 +51,8 @@ public record NodeBinary(
     }
 
     /**
-     * Adds {@code JAVA_HOME} unless it is set, because a later start might otherwise find another JVM or none.
+     * Returns {@code variables} with {@code JAVA_HOME} added, unless it is already set, because a later start of the
+     * node might otherwise find another JVM or none.
      *
      * @param java the executable of the running JVM
      */
@@ -107,14 +108,15 @@ public record NodeBinary(
     }
 
     /**
-     * Returns a program with another command and version, but with this program's arguments, environment and working
+     * Returns a copy with another command and version, which keeps this binary's arguments, environment and working
      * directory.
      *
-     * @param said the calling process's environment, whose node variables take precedence
+     * @param said the calling process's environment; its {@code NODE_AGENT_*} and {@code JAVA_HOME} variables override
+     *     this binary's
      */
     NodeBinary replacedBy(List<String> newCommand, String newVersion, Map<String, String> said) {
         Map<String, String> variables = new TreeMap<>(environment);
-        variables.remove(JAVA_HOME); // it was specific to the old version
+        variables.remove(JAVA_HOME); // the old version's JVM may not suit the new version
         said.forEach((name, value) -> {
             if (isForNode(name)) {
                 variables.put(name, value);
@@ -127,13 +129,16 @@ public record NodeBinary(
         return variable.startsWith("NODE_AGENT_") || variable.equals(JAVA_HOME);
     }
 
-    /** Replaces the node-related variables in a child process's inherited environment with this program's. */
+    /**
+     * Replaces the {@code NODE_AGENT_*} and {@code JAVA_HOME} variables in {@code variables}, the environment of a
+     * child process, with those recorded for this binary.
+     */
     void setEnvironment(Map<String, String> variables) {
         variables.keySet().removeIf(NodeBinary::isForNode);
         variables.putAll(environment);
     }
 
-    /** Returns whether both programs have the same command and version, ignoring arguments and environment. */
+    /** Returns whether both binaries have the same command and version, ignoring arguments and environment. */
     boolean isSameAs(NodeBinary other) {
         return command.equals(other.command) && version.equals(other.version);
     }

@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The operations that an upgrade performs on the node on this host. Each may be repeated after an interruption. Methods
- * block.
+ * The operations with which an upgrade or rollback controls the node on this host. Each operation is safe to repeat
+ * after an interruption. Methods block.
  */
 interface NodeHost {
-    /** Returns the program that the node runs, or empty if the node is not running. */
+    /** Returns the binary that the node runs, or empty if the node is not running. */
     Optional<NodeBinary> running() throws IOException;
 
     /** Stops the node gracefully. Does nothing if it is not running. */
     void stop() throws IOException, InterruptedException;
 
-    /** Saves a copy of the stopped node's database, replacing any earlier copy. */
+    /** Saves a copy of the stopped node's database, to be restored if the upgrade fails. Replaces any earlier copy. */
     void saveDatabaseCopy() throws IOException;
 
     /**
-     * Restores the saved database copy. Returns false and changes nothing if the Raft log no longer reaches back to the
-     * copy.
+     * Restores the database copy that {@link #saveDatabaseCopy} saved before the upgrade. Returns false and changes
+     * nothing if the Raft log no longer has all entries that follow the copy.
      */
     boolean restoreDatabaseCopy() throws IOException;
 

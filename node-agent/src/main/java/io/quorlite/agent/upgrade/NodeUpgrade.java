@@ -11,11 +11,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Upgrades the node on this host to this process's version, or rolls it back, while holding the cluster-wide upgrade
- * lock. Running the command again resumes an interrupted change. Methods block. Not thread-safe.
+ * Upgrades the node on this host to the version of the binary that runs the command, or rolls the node back. Holds a
+ * cluster-wide lock meanwhile, so that only one node restarts at a time. Running the command again resumes an
+ * interrupted upgrade or rollback. Methods block. Not thread-safe.
  */
 public final class NodeUpgrade {
-    /** The assumed worst-case speed of copying the database. */
+    /**
+     * The assumed worst-case speed of copying the database before an upgrade. Used to estimate how long the
+     * cluster-wide upgrade lock must be held.
+     */
     private static final long BYTES_A_SECOND = 10 << 20;
 
     private final DataFolder folder;
@@ -55,7 +59,7 @@ public final class NodeUpgrade {
         }
     }
 
-    /** Upgrades the node to this process's version. */
+    /** Upgrades the node to the version of the binary that runs this command. */
     public Done upgrade() throws IOException, InterruptedException {
         host.requireOwn();
         try (FileChannel lock = file.lock()) {
@@ -75,7 +79,7 @@ public final class NodeUpgrade {
         if (!running.isSameAs(target)) {
             Requirements.requireCompatible(Readiness.version(cluster.status()), running, target);
             Requirements.requireSeparateInstall(running, target);
-            Requirements.requireUsable(running, folder); // needed for a rollback
+            Requirements.requireUsable(running, folder); // the current version must stay usable for a rollback
             change(self, UpgradeState.to(running, target));
         }
         cluster.releaseLock(self);
@@ -128,7 +132,10 @@ public final class NodeUpgrade {
                                 + " with this version, which leaves no rollback: node-agent start"));
     }
 
-    /** Returns the interrupted change, if any. A recorded change that never stopped the node does not count. */
+    /**
+     * Returns the state of an upgrade or rollback that was interrupted, or empty if there is none. One that was
+     * interrupted before it had stopped the node is ignored.
+     */
     private Optional<UpgradeState> interrupted() throws IOException {
         Optional<UpgradeState> last = file.read().filter(UpgradeState::isInProgress);
         boolean begun = last.isPresent()
@@ -143,8 +150,9 @@ public final class NodeUpgrade {
     }
 
     /**
-     * Resumes an interrupted change. Another node may hold the upgrade lock by now, so a node that is serving and needs
-     * a restart acquires it again. A node that is already down continues without it.
+     * Resumes an interrupted upgrade or rollback. If the node is serving and still needs a restart, this method first
+     * acquires the cluster-wide upgrade lock again, because another node may hold it by now. If the node is already
+     * down, it continues without the lock.
      */
     private void resume(UpgradeState change) throws IOException, InterruptedException {
         Optional<NodeBinary> serving = host.serving();
@@ -167,7 +175,8 @@ public final class NodeUpgrade {
     }
 
     private void change(String self, UpgradeState change) throws IOException, InterruptedException {
-        // The lock must last for the stop, the database copy and the start, and for a possible revert.
+        // The cluster-wide upgrade lock must not expire before the node has stopped, copied its database and started,
+        // and possibly returned to its previous version.
         long bytes = Files.size(folder.root().resolve("db").resolve("quorlite.db"));
         Duration longest = startMax.multipliedBy(3).plusSeconds(bytes / BYTES_A_SECOND);
         cluster.acquireLock(self, change.wanted().version(), lockTimeout, longest);

@@ -15,9 +15,10 @@ final class Readiness {
     private Readiness() {}
 
     /**
-     * Returns a short reason to wait, or empty if the cluster is ready.
+     * Returns why no node should restart now, such as a missing leader or an unhealthy or lagging member. Returns empty
+     * if a restart is safe.
      *
-     * @param answers tests whether a peer address accepts connections, for members without an admin API
+     * @param answers tests whether a peer address accepts connections; used for members without an admin API
      */
     static Optional<String> obstacle(ClusterStatus status, Predicate<String> answers) {
         if (status.hasNoLeader()) {
@@ -47,7 +48,10 @@ final class Readiness {
                 : Optional.empty();
     }
 
-    /** Whether a member other than {@code self} is known to run an older release than {@code program}. */
+    /**
+     * Returns whether a member other than {@code self} is known to run a release older than the version
+     * {@code program}.
+     */
     static boolean hasOlder(ClusterStatus status, @Nullable String self, String program) {
         Optional<Release> own = Release.of(program);
         return own.isPresent()
@@ -59,7 +63,8 @@ final class Readiness {
     }
 
     /**
-     * Returns the cluster version, which all members support. Defaults to the first release, which did not report one.
+     * Returns the cluster version, which all members support. If the status has none, returns the first release (0.1),
+     * whose nodes do not report a cluster version.
      */
     static Release version(ClusterStatus status) {
         return release(status.clusterVersion()).orElse(Release.FIRST);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The preconditions for stopping a node to change its version. Each check throws a {@code AgentException} if it fails.
- * Stateless.
+ * The preconditions for stopping a node to upgrade it or roll it back. Each check throws an {@code AgentException} if
+ * it fails. Stateless.
  */
 final class Requirements {
     private Requirements() {}
@@ -68,8 +68,8 @@ final class Requirements {
     }
 
     /**
-     * Checks that the cluster version is not newer than {@code former}. After finalization the data may use features
-     * that older versions cannot read.
+     * Checks that a rollback to {@code former} is still possible, that is, the cluster version is not newer than that
+     * binary's version. Once an upgrade is finalized, the data may use features that older versions cannot read.
      */
     static void requireNotFinalized(Release cluster, NodeBinary former) {
         if (Release.of(former.version())

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A file that records a node process from its launch, before it writes its own PID file, so that a resumed upgrade does
- * not start a second process. Stateless.
+ * Records in a file the node process that an upgrade has launched. A resumed upgrade can thus find that process even if
+ * it has not written its own PID file yet, and does not start a second one. Stateless.
  */
 final class StartedProcess {
     private StartedProcess() {}

@@ -18,12 +18,15 @@ import java.util.stream.Collectors;
 
 /** The pre-upgrade checks, which report what an upgrade would do and what would block it. Pure. */
 public final class UpgradeCheck {
-    /** The name of the finding on version compatibility. */
+    /** The name of the {@link Finding} that reports whether the cluster can be upgraded to this binary's version. */
     public static final String VERSIONS = "versions";
 
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
 
-    /** The free space needed in addition to the database copy, for the node's writes in the meantime. */
+    /**
+     * The free disk space that an upgrade needs in addition to the rollback copy of the database, for the node's writes
+     * while that copy exists.
+     */
     private static final long SPARE_BYTES = 64L << 20;
 
     private UpgradeCheck() {}
@@ -49,9 +52,9 @@ public final class UpgradeCheck {
     }
 
     /**
-     * Runs all checks.
+     * Runs all pre-upgrade checks.
      *
-     * @param answers tests whether a peer address accepts connections, for members without an admin API
+     * @param answers tests whether a peer address accepts connections; used for members without an admin API
      */
     static List<Finding> findings(ClusterStatus status, Host host, Predicate<String> answers) {
         return List.of(

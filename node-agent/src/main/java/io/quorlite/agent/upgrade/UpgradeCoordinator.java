@@ -25,8 +25,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Coordinates this node's upgrade with the rest of the cluster, through the local node. Uses only calls that version
- * 0.1 supports. Methods block.
+ * Coordinates this node's upgrade with the rest of the cluster, so that only one node restarts at a time. Sends all
+ * requests to the local node, and only requests that version 0.1 supports, because that node may still run 0.1. Methods
+ * block.
  */
 final class UpgradeCoordinator {
     private static final Duration CALL = Duration.ofSeconds(15);
@@ -34,8 +35,8 @@ final class UpgradeCoordinator {
     private static final long POLL_MILLIS = 1_000;
 
     /**
-     * How long the leader waits for another node to start its upgrade before the leader stops deferring to the
-     * followers.
+     * How long the leader postpones its own upgrade so that followers with an older version can go first. The leader
+     * proceeds if none of them starts its upgrade within this time.
      */
     private static final long LEADER_DEFERRAL_NANOS = TimeUnit.SECONDS.toNanos(6);
 
@@ -68,8 +69,9 @@ final class UpgradeCoordinator {
 
     /**
      * Waits until all members are healthy and this node holds the cluster-wide upgrade lock, then transfers leadership
-     * if this node has it. The leader lets followers upgrade first.
+     * away if this node is the leader. A leader first gives the followers time to upgrade.
      *
+     * @param self this node's name
      * @param version the node's target version
      * @param longest the maximum time to wait
      * @param change the maximum duration of the upgrade, after which the lock expires
@@ -95,8 +97,8 @@ final class UpgradeCoordinator {
     }
 
     /**
-     * Tries to acquire the upgrade lock. Returns empty on success, otherwise the reason to keep waiting, which may be a
-     * timed-out call.
+     * Tries once to acquire the cluster-wide upgrade lock. Returns empty on success, otherwise the reason to keep
+     * waiting, such as another node's upgrade, an unhealthy member or a request that timed out.
      */
     private Optional<String> tryAcquire(String self, String version, Duration change) {
         try {
@@ -121,7 +123,10 @@ final class UpgradeCoordinator {
         }
     }
 
-    /** Returns a wait reason for a transient error (timeout or no leader), and rethrows any other error. */
+    /**
+     * Converts a transient error (timeout or no leader) to the reason that is shown while the upgrade waits and
+     * retries. Rethrows any other error.
+     */
     private static String transientReason(AgentException refusal) {
         if (refusal.exitCode() != ExitCode.TIMEOUT && refusal.exitCode() != ExitCode.NO_LEADER) {
             throw refusal;
@@ -144,7 +149,8 @@ final class UpgradeCoordinator {
 
     private void pause(String self, String reason, Duration longest, long deadlineNanos) throws InterruptedException {
         if (System.nanoTime() - deadlineNanos >= 0) {
-            var unused = tryRelease(self, true); // this node may have just acquired the lock
+            // the last attempt may have acquired the lock although its request failed
+            var unused = tryRelease(self, true);
             throw new AgentException(
                     ExitCode.DEGRADED,
                     "NOT_ITS_TURN",
@@ -157,8 +163,8 @@ final class UpgradeCoordinator {
     }
 
     /**
-     * Releases the upgrade lock once all members are healthy again, or after 60 seconds. If the release fails, the
-     * lock's lease still expires.
+     * Releases the cluster-wide upgrade lock once all members are healthy again, or after 60 seconds. If the release
+     * fails, the lock still expires, because it is an etcd lease.
      */
     void releaseLock(String self) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + SETTLE_NANOS;
@@ -174,9 +180,11 @@ final class UpgradeCoordinator {
     }
 
     /**
-     * Tries to release the upgrade lock. Returns empty on success, otherwise the reason to keep waiting.
+     * Tries once to release the cluster-wide upgrade lock. Returns empty on success, otherwise the reason to keep
+     * waiting.
      *
-     * @param anyway whether to release it even if a member is unhealthy, which may be unrelated to this node
+     * @param anyway whether to release the lock even if a member is unhealthy, which may be unrelated to this node's
+     *     upgrade
      */
     private Optional<String> tryRelease(String self, boolean anyway) {
         try {

@@ -8,9 +8,10 @@ public interface UpgradeListener {
     }
 
     /**
-     * Reports a completed step whose label differs from its name in machine-readable output.
+     * Reports a completed step that has one name for display and another in machine-readable output.
      *
-     * @param phase the value of the {@code phase} field, on which scripts may depend
+     * @param phase the step's name in the {@code phase} field of machine-readable output, on which scripts may depend
+     * @param label the step's name for display
      */
     void done(String phase, String label, String text);
 

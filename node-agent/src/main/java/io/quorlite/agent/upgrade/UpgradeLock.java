@@ -11,30 +11,36 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * The cluster-wide lock that lets only one node upgrade at a time. It is an etcd lease with a fixed ID: every version
- * supports that, it needs no key, and it expires if its holder dies. Usable only while the local node runs. Not
- * thread-safe.
+ * The cluster-wide lock that lets only one node upgrade at a time. The lock is an etcd lease with a fixed ID, because
+ * every version supports leases, and a lease needs no key and expires if its holder dies. Usable only while the local
+ * node runs. Not thread-safe.
  */
 final class UpgradeLock implements AutoCloseable {
     private static final long LEASE = 0x71756f7275706772L;
 
-    /** The lease's TTL modulo this number is the index of the node that holds the lock. */
+    /**
+     * The modulus that encodes the lock's holder. The lock is an etcd lease, and its granted TTL in seconds, modulo
+     * this number, is the holder's index in the member list.
+     */
     private static final int NODES_MAX = 100;
 
     private final EtcdConnection node;
     private final int nodeIndex;
 
     /**
-     * Creates the lock.
+     * Creates this node's handle to the lock.
      *
-     * @param nodeIndex this node's stable index in the member list
+     * @param nodeIndex this node's index in the list of members sorted by ID, which identifies it as the lock's holder
      */
     UpgradeLock(EtcdConnection node, int nodeIndex) {
         this.node = node;
         this.nodeIndex = nodeIndex % NODES_MAX;
     }
 
-    /** Returns the index of the node that holds the lock, or empty if the lock is free or held by this node. */
+    /**
+     * Returns the lock holder's index in the list of members sorted by ID, or empty if the lock is free or held by this
+     * node.
+     */
     OptionalInt otherHolder() {
         OptionalInt holder = holder();
         return isOwn(holder) ? OptionalInt.empty() : holder;
@@ -46,7 +52,7 @@ final class UpgradeLock implements AutoCloseable {
         }
     }
 
-    /** Returns the index of the node that holds the lock, or empty if the lock is free. */
+    /** Returns the lock holder's index in the list of members sorted by ID, or empty if the lock is free. */
     private OptionalInt holder() {
         LeaseTimeToLiveRequest question =
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build();
@@ -61,7 +67,7 @@ final class UpgradeLock implements AutoCloseable {
      */
     boolean tryAcquire(Duration longest) {
         if (isOwn()) {
-            release(); // left by an interrupted attempt, so it may be about to expire
+            release(); // an interrupted attempt left this lease, and it may be about to expire: grant a new one
         }
         LeaseGrantRequest wish = LeaseGrantRequest.newBuilder()
                 .setID(LEASE)

@@ -5,10 +5,11 @@ import io.quorlite.agent.refusal.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent state of an upgrade or rollback of one node, written to disk before each step. Immutable.
+ * The state of one node's upgrade or rollback, written to disk before each step so that it can be resumed. Immutable.
  *
  * @param goesBack whether this is a rollback requested by an operator
- * @param failure why the change was reverted; null if it has not failed
+ * @param failure why the switch to {@code to} failed, so that the node returns to {@code from}; null if it has not
+ *     failed
  */
 public record UpgradeState(
         Step step,
@@ -16,19 +17,27 @@ public record UpgradeState(
         NodeBinary from,
         NodeBinary to,
         @Nullable Failure failure) {
-    /** The step in progress, or the final outcome. */
+    /** The step of an upgrade or rollback that is in progress, or its final outcome. */
     public enum Step {
-        /** The old version is stopped and the database is copied. */
+        /**
+         * The first step: the node's current version is being stopped and, in an upgrade, its database is being copied.
+         */
         LEAVING,
-        /** The new version is started. */
+        /** The second step: the node is being started with the target version. */
         ARRIVING,
         DONE,
-        /** After a failure, the new version is stopped and the old version is started again. */
+        /**
+         * The switch to the target version has failed, and the node is being restarted with the version that it ran
+         * before.
+         */
         RETURNING,
         TAKEN_BACK
     }
 
-    /** The stored form of the error that caused the change to be reverted. */
+    /**
+     * The stored form of the error that made an upgrade or rollback fail, so that the node returned to its previous
+     * version.
+     */
     public record Failure(ExitCode exitCode, String code, String message, String hint) {
         static Failure of(AgentException refusal) {
             return new Failure(
@@ -40,12 +49,15 @@ public record UpgradeState(
         return new UpgradeState(Step.LEAVING, false, from, to, null);
     }
 
-    /** Returns the rollback of this completed change. */
+    /** Returns the initial state of a rollback that undoes this completed upgrade. */
     UpgradeState rollback() {
         return new UpgradeState(Step.LEAVING, true, to, from, null);
     }
 
-    /** Returns a copy with another target program, because an operator may retry with a fixed build. */
+    /**
+     * Returns a copy with another target binary, because an operator may retry an interrupted upgrade with a fixed
+     * build.
+     */
     UpgradeState withTarget(NodeBinary other) {
         return new UpgradeState(step, goesBack, from, other, failure);
     }
@@ -54,14 +66,17 @@ public record UpgradeState(
         return new UpgradeState(next, goesBack, from, to, failure);
     }
 
-    /** Returns the program that the node should be running after the current step. */
+    /**
+     * Returns the binary that the node should end up running: the target, or the previous binary if the switch has
+     * failed and is being reverted.
+     */
     NodeBinary wanted() {
         return step == Step.RETURNING ? from : to;
     }
 
     /**
-     * Returns the state to resume from if the node has served since the interruption. The database copy is then stale
-     * and must be taken again.
+     * Returns the state from which to resume an interrupted upgrade if the node has served clients again since the
+     * interruption. The upgrade then goes back to its first step, because the saved database copy is stale.
      */
     UpgradeState restarted() {
         return step == Step.ARRIVING ? at(Step.LEAVING) : this;

@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 public record UpgradeStatus(State state, String text, String next) {
     /** The machine-readable upgrade state. */
     public enum State {
-        /** All nodes run the cluster version. */
+        /** No upgrade is in progress: all nodes run the cluster version. */
         DONE,
-        /** Some nodes run an older version than this binary or than other nodes. */
+        /**
+         * An upgrade is needed or in progress: some nodes run an older version than other nodes, or than the binary
+         * that runs this command.
+         */
         UNDER_WAY,
         /** All nodes are upgraded, but the upgrade is not finalized and can still be rolled back. */
         TO_FINALIZE

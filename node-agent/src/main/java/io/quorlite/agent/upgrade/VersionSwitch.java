@@ -10,18 +10,19 @@ import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Switches the node on this host to another version, or reverts it on failure. Each step is recorded before it runs, so
- * the next call resumes after an interruption at any point.
+ * Switches the node on this host to another version, and back again if the switch fails. Each step is recorded on disk
+ * before it runs, so the next call can resume after an interruption at any point.
  *
  * <p>If the new version does not become ready, the old version restarts on the current data, which is safe because the
- * new version writes nothing that the old one cannot read. Only if that also fails is the earlier database copy
- * restored, provided that the Raft log still has all later entries. The Raft log and the vote are never rolled back.
+ * new version writes nothing that the old one cannot read. Only if that also fails is the database restored from the
+ * copy taken before the upgrade, provided that the Raft log still has all later entries. The Raft log and the persisted
+ * vote are never rolled back.
  */
 final class VersionSwitch {
-    /** The error code for a failed change after which the node runs its previous version. */
+    /** The error code for a failed upgrade or rollback after which the node runs its previous version again. */
     static final String TAKEN_BACK = "TAKEN_BACK";
 
-    /** The error code for a failed change after which the node is not running. */
+    /** The error code for a failed upgrade or rollback after which the node is not running. */
     static final String NODE_DOWN = "NODE_DOWN";
 
     private final NodeHost host;
@@ -35,9 +36,10 @@ final class VersionSwitch {
     }
 
     /**
-     * Performs the remaining steps of the change.
+     * Performs the remaining steps of an upgrade or rollback.
      *
-     * @throws AgentException if the change failed; its code tells whether the node runs its previous version
+     * @throws AgentException if it failed: with the code {@link #TAKEN_BACK} if the node runs its previous version
+     *     again, or {@link #NODE_DOWN} if neither version started
      */
     void run(UpgradeState change) throws IOException, InterruptedException {
         UpgradeState now = change;
@@ -91,7 +93,8 @@ final class VersionSwitch {
         } catch (IOException | AgentException e) {
             AgentException refusal = ErrorTranslator.toAgentException(e);
             if (refusal.exitCode() == ExitCode.TIMEOUT) {
-                // for example because there is no quorum; the data is not at fault
+                // The node is running but not ready, for example because there is no quorum. Its data is not at fault,
+                // so do not restore the database copy.
                 served = "is running again (not ready yet)";
             } else {
                 startOnCopy(change, refusal);
