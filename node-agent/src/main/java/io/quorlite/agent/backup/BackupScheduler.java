@@ -198,7 +198,7 @@ public final class BackupScheduler implements AutoCloseable {
                     atMillis,
                     schedule.everyMillis());
             report(state -> new BackupState(made, null, null));
-            LOG.info("backup made file={} revision={} bytes={}", file, made.revision(), made.bytes());
+            LOG.info("backup created file={} revision={} bytes={}", file, made.revision(), made.bytes());
             lastProblem = "";
             prune(files, schedule.keep(), file);
         } catch (IOException | RuntimeException e) {

@@ -156,7 +156,7 @@ final class BackupCommand extends GroupCommand {
                     progress.inProgress("encrypt", "encrypting " + Sizes.format(verified.bytes()), 0, 0);
                     EncryptedBackup.encrypt(unfinished, target, passphrase, Throttle.none());
                 }
-                progress.done("backup made", verified.content());
+                progress.done("backup made", "backup created", verified.content());
                 progress.done(
                         passphrase == null ? "verified" : "encrypted",
                         Sizes.format(verified.bytes()) + " in " + target);

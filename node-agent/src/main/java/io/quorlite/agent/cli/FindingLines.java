@@ -1,12 +1,16 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.sysinfo.Finding;
+import io.quorlite.agent.upgrade.UpgradeCheck;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** Prints the findings of checks as text or in a machine-readable format. Stateless. */
 final class FindingLines {
+    /** The labels to display in place of a finding's name, which stays unchanged in the output forms for scripts. */
+    private static final Map<String, String> LABELS = Map.of(UpgradeCheck.DISK_SPACE, "disk");
+
     private FindingLines() {}
 
     /**
@@ -28,8 +32,11 @@ final class FindingLines {
                 case WARN -> colours.yellow(verdict);
                 case REJECT -> colours.red(verdict);
             };
+            String label = global.output == OutputForm.QUIET
+                    ? finding.name()
+                    : LABELS.getOrDefault(finding.name(), finding.name());
             command.out()
-                    .println(finding.name() + ": " + finding.value() + " (" + painted + ")"
+                    .println(label + ": " + finding.value() + " (" + painted + ")"
                             + (finding.advice().isEmpty() ? "" : ": " + finding.advice()));
         }
     }

@@ -21,6 +21,9 @@ public final class UpgradeCheck {
     /** The name of the {@link Finding} that reports whether the cluster can be upgraded to this binary's version. */
     public static final String VERSIONS = "versions";
 
+    /** The name of the {@link Finding} on free disk space. Scripts may depend on it, so it keeps its released value. */
+    public static final String DISK_SPACE = "room";
+
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
 
     /**
@@ -123,11 +126,11 @@ public final class UpgradeCheck {
                 + Sizes.format(host.databaseBytes());
         return host.freeBytes() < needed
                 ? new Finding(
-                        "room",
+                        DISK_SPACE,
                         text,
                         Verdict.REJECT,
                         "free another " + Sizes.format(needed - host.freeBytes()) + " of disk space")
-                : pass("room", text);
+                : pass(DISK_SPACE, text);
     }
 
     /** Warns about unconfigured settings whose defaults differ in this version. */
