@@ -4,7 +4,7 @@ import io.quorlite.agent.admin.AdminClient;
 import io.quorlite.agent.admin.Endpoint;
 import io.quorlite.agent.config.DataFolder;
 
-/** Creates admin API clients for the node that a command addresses. */
+/** Creates admin API clients for the node that a CLI command selects with {@code --endpoint} or {@code --data-dir}. */
 final class AdminClients {
     private AdminClients() {}
 

@@ -11,11 +11,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base class of commands, which provides the global options. */
+/**
+ * The base class of the {@code node-agent} CLI commands. It provides the options that all commands share, such as
+ * {@code --data-dir} and {@code --output}.
+ */
 @Command(mixinStandardHelpOptions = true, versionProvider = NodeAgent.Versions.class)
 abstract class AgentCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Mixin
@@ -29,7 +32,8 @@ abstract class AgentCommand implements Callable<Integer> {
         ExitCode exitCode = execute();
         out().flush();
         if (needsOutput()) {
-            boolean unused = isOutputClosed(); // a closed pipe is fine; other output errors throw
+            // throws on an output error, unless the cause is a pipe that its reader closed
+            boolean unused = isOutputClosed();
         }
         return exitCode.number();
     }
@@ -63,7 +67,9 @@ abstract class AgentCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Returns the data directory of the node that the command addresses. */
+    /**
+     * Returns the data directory of the node that this command operates on: {@code --data-dir}, or else the default.
+     */
     DataFolder folder() {
         if (global.dataDirectory != null) {
             return new DataFolder(global.dataDirectory);
@@ -71,7 +77,10 @@ abstract class AgentCommand implements Callable<Integer> {
         return createsNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
     }
 
-    /** Returns whether the command creates a node, rather than addressing an existing one. */
+    /**
+     * Returns whether this command creates a node, as {@code init} and {@code join} do. If so, an existing
+     * {@code ./data} is not considered as the default data directory.
+     */
     boolean createsNode() {
         return false;
     }

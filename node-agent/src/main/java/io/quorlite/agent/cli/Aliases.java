@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Translates the command names of other tools, such as {@code member list}, and tells the user the native name. Does no
- * I/O.
+ * Translates command names of similar tools into {@code node-agent} commands, such as etcdctl's {@code member list}
+ * into {@code members}. Does no I/O.
  */
 final class Aliases {
     private static final Map<List<String>, String> NAMES = Map.of(
@@ -22,9 +22,9 @@ final class Aliases {
     private Aliases() {}
 
     /**
-     * The translated arguments.
+     * A command line after its alias, if any, has been replaced by the {@code node-agent} command.
      *
-     * @param notice the message for the user, or empty if nothing was translated
+     * @param notice the message that tells the user the command's real name, or empty if no alias was used
      */
     record Translation(List<String> arguments, String notice) {}
 

@@ -142,7 +142,7 @@ final class BackupCommand extends GroupCommand {
             Path unfinished = BackupFile.temporaryPath(
                     passphrase == null ? target : target.resolveSibling(target.getFileName() + ".plain"));
             BackupFile.createPrivate(unfinished);
-            unfinished.toFile().deleteOnExit(); // in case the command is interrupted
+            unfinished.toFile().deleteOnExit(); // removes the partial backup if the command is interrupted
             try {
                 try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
                     download(node, out, progress);
@@ -235,7 +235,8 @@ final class BackupCommand extends GroupCommand {
             try {
                 out.write(buffer, 0, length);
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // unchecked, so that it is not reported as the node's failure
+                // unchecked, so that AdminClient does not report a local write error as a failure of the node
+                throw new UncheckedIOException(e);
             }
         }
     }
@@ -243,7 +244,7 @@ final class BackupCommand extends GroupCommand {
     @Command(name = "verify", description = "Verifies the checksum and every record of a backup or an etcd snapshot.")
     static final class Verify extends AgentCommand {
         @Parameters(paramLabel = "FILE", description = "The backup file.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         Path file;
 
         @Option(
@@ -339,7 +340,10 @@ final class BackupCommand extends GroupCommand {
                     .collect(Collectors.joining(" or "));
         }
 
-        /** Returns the name to display: the path if several directories may be listed, otherwise the file name. */
+        /**
+         * Returns the text for the FILE column of {@code backup list}: only the file name if the user gave a directory,
+         * otherwise the path.
+         */
         private String name(Path file) {
             return directory == null ? file.toString() : String.valueOf(file.getFileName());
         }
@@ -397,7 +401,10 @@ final class BackupCommand extends GroupCommand {
                 + databases(", with ", backup.databases()) + databases(", WITHOUT ", backup.leftOut());
     }
 
-    /** Lists the databases by name, or gives their number if there are many. */
+    /**
+     * Returns a phrase that names the SQL databases of a backup, or gives their number if there are many. The phrase
+     * starts with {@code word}, and is empty if there are no databases.
+     */
     private static String databases(String word, List<String> names) {
         if (names.isEmpty()) {
             return "";

@@ -22,7 +22,7 @@ enum BackupFormat {
         return route;
     }
 
-    /** Returns the prefix of the default, timestamped file name. */
+    /** Returns the prefix of a backup's default file name, which a timestamp follows. */
     String prefix() {
         return prefix;
     }
@@ -31,7 +31,7 @@ enum BackupFormat {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the lower-case name that the help shows. */
+    /** Returns the format's name in lower case, as {@code --help} shows it. */
     @Override
     public String toString() {
         return word();

@@ -123,10 +123,12 @@ final class BackupPruneCommand extends AgentCommand {
         Path scheduled = BackupSettings.of(folder()).directory();
         return Files.isDirectory(scheduled)
                 ? BackupCommand.candidates(scheduled)
-                : List.of(); // created with the first backup
+                : List.of(); // the directory does not exist before the first scheduled backup
     }
 
-    /** Returns the backups that are older than {@link #keep} verified ones. */
+    /**
+     * Returns the backups of one cluster that can be deleted: those older than its newest {@link #keep} intact backups.
+     */
     private List<Stored> surplus(List<Stored> cluster) throws IOException {
         List<Stored> rest = Retention.newestFirst(cluster);
         int missing = keep;

@@ -63,7 +63,10 @@ final class BackupScheduleCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Returns the requested change, or null if the schedule is only to be shown. */
+    /**
+     * Returns the schedule change that the arguments request, or null if there are no arguments and the command only
+     * shows the schedule.
+     */
     private @Nullable Change change() {
         if (state == null && every == null && keep == null) {
             return null;

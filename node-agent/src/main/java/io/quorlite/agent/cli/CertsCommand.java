@@ -154,9 +154,10 @@ final class CertsCommand extends GroupCommand {
         boolean force;
 
         /**
-         * The response to a revocation.
+         * The admin API's response to {@code certs revoke}.
          *
-         * @param member whether the certificates belong to a current member
+         * @param revoked the name whose certificates were revoked
+         * @param member whether the certificates belong to a current cluster member
          */
         record Revoked(String revoked, boolean member) {}
 

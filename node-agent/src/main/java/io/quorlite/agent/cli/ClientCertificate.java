@@ -17,8 +17,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Builds the TLS context with which a command calls a node over TCP. It uses the files given as options, or else the
- * admin certificate in the data directory.
+ * Builds the TLS context with which a CLI command calls a node's admin API over TCP. It uses {@code --cacert},
+ * {@code --cert} and {@code --key}, which default to the CA and the admin certificate in the data directory.
  */
 final class ClientCertificate {
     private static final char[] NO_PASSWORD = {};
@@ -30,7 +30,7 @@ final class ClientCertificate {
         return context(of.authority, of.certificate, of.key);
     }
 
-    /** The PEM files of the CA, the certificate and its key. */
+    /** The PEM files for a TLS client: the CA certificate, the client certificate and its private key. */
     record Files(Path authority, Path certificate, Path key) {}
 
     static Files files(GlobalOptions options, DataFolder folder) {

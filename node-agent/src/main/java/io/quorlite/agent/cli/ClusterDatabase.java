@@ -25,20 +25,24 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A JDBC connection to one of the cluster's SQL databases, through the Unix socket or client port of the node that a
- * command addresses.
+ * A JDBC connection of the {@code sql} command to one of the cluster's SQL databases. It uses the Unix socket or the
+ * client port of the selected node.
  */
 record ClusterDatabase(java.sql.Connection connection) implements Database {
     /**
-     * The default time to wait for the node. The driver's default of 5 seconds is too short here: {@code sql} runs at a low
-     * priority, so on a busy host loading the driver's classes can take longer than that.
+     * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
+     * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
+     * classes can take longer.
      */
     private static final Duration CALL = Duration.ofSeconds(60);
 
-    /** The largest {@code connectTimeout} that the driver accepts. */
+    /** The largest {@code connectTimeout} that the JDBC driver accepts, in seconds. */
     private static final long CONNECT_SECONDS_MAX = 600;
 
-    /** The largest input file that is certain to fit into one transaction. */
+    /**
+     * The size in bytes up to which a CSV file for the SQL shell's {@code .import} is certain to fit into one
+     * replicated transaction.
+     */
     private static final long TRANSACTION_BYTES_MAX = 16 << 10;
 
     /**
@@ -51,7 +55,8 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
             return new ClusterDatabase(source(command, name, create).getConnection());
         } catch (SQLException e) {
             AgentException refusal = SqlErrors.of(e);
-            if (create || !"3D000".equals(e.getSQLState())) { // with create, 3D000 means that the name is invalid
+            if (create || !"3D000".equals(e.getSQLState())) {
+                // SQLSTATE 3D000 means "no such database", or an invalid name if create is set
                 throw refusal;
             }
             List<String> names = names(command);

@@ -30,7 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** {@code restore} for a running cluster: all members load the backup's data and continue to run. */
+/**
+ * The {@code restore} command's online mode: uploads a backup to a running cluster, whose members all load it without a
+ * restart.
+ */
 final class ClusterRestore {
     private static final Duration LIMIT = Duration.ofHours(2);
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -44,7 +47,7 @@ final class ClusterRestore {
     private final ProgressLines progress;
 
     /**
-     * Creates the operation.
+     * Prepares an online restore of one backup file.
      *
      * @param named the backup's path as the user gave it, for messages
      * @param file the file to upload: {@code named} itself or its decrypted copy
@@ -156,8 +159,8 @@ final class ClusterRestore {
     }
 
     /**
-     * Uploads the backup and returns the node's response. Polls for progress meanwhile, because the node responds only
-     * at the end.
+     * Uploads the backup and returns the node's JSON response. The node responds only after the restore has finished,
+     * so this method polls the admin API for progress meanwhile.
      */
     private String send(RestoreOptions options) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
@@ -190,7 +193,8 @@ final class ClusterRestore {
             }
         } catch (AgentException e) {
             progress.inProgress(
-                    "load", "the nodes are loading the backup", 0, 0); // the node may not respond while it loads
+                    // the progress request may fail while the node loads the backup
+                    "load", "the nodes are loading the backup", 0, 0);
         }
     }
 
@@ -219,7 +223,8 @@ final class ClusterRestore {
             try {
                 return in.read(buffer);
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // unchecked, so that it is not reported as the node's failure
+                // unchecked, so that AdminClient does not report a local read error as a failure of the node
+                throw new UncheckedIOException(e);
             }
         }
     }

@@ -1,6 +1,9 @@
 package io.quorlite.agent.cli;
 
-/** ANSI colours for terminals that support them. Colour is never the only indication of anything. */
+/**
+ * Adds ANSI colours to CLI output if the terminal supports them. The text must convey the same information without
+ * colour.
+ */
 record Colours(boolean on) {
     static final Colours OFF = new Colours(false);
 

@@ -21,9 +21,9 @@ public final class CommandLines {
     }
 
     /**
-     * Runs a command with the given environment and returns its exit code.
+     * Runs a command with the given environment variables and returns its exit code.
      *
-     * @param setUp customizes the parser before it runs
+     * @param setUp customizes the picocli parser before the command runs
      */
     static int execute(Map<String, String> environment, Consumer<CommandLine> setUp, String... arguments) {
         Aliases.Translation translated = Aliases.of(arguments);

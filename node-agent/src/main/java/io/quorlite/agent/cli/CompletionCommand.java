@@ -10,7 +10,10 @@ import picocli.CommandLine.Parameters;
         name = "completion",
         description = "Prints a shell completion script. To load it: source <(node-agent completion bash)")
 final class CompletionCommand extends AgentCommand {
-    /** The supported shells. bash and zsh share one script, which loads zsh's bashcompinit itself. */
+    /**
+     * The shells for which a completion script can be generated. bash and zsh share one script, which enables zsh's
+     * bash compatibility (bashcompinit) if needed.
+     */
     enum Shell {
         BASH,
         ZSH,

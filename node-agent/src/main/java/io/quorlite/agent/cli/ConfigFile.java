@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The {@code --config} option. */
+/** A picocli mixin that adds only the {@code --config} option to a command. */
 final class ConfigFile {
     @Option(
             names = "--config",

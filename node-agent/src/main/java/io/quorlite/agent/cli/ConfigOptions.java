@@ -161,8 +161,8 @@ final class ConfigOptions {
     @Nullable String logFormat;
 
     /**
-     * Returns the settings that were given on the command line itself. Environment variables are read later by
-     * {@code Configuration}.
+     * Returns the settings that were given as options on the command line. Values from environment variables are
+     * excluded, because {@code Configuration} reads those later.
      */
     Map<Key, String> given(AgentCommand command) {
         ParseResult parsed = command.spec.commandLine().getParseResult();
@@ -189,8 +189,8 @@ final class ConfigOptions {
     }
 
     /**
-     * Returns the data directory from the option, the environment or the {@code --config} file, or else
-     * {@code otherwise}.
+     * Returns the data directory that is set by {@code --data-dir}, the environment or the {@code --config} file, or
+     * {@code otherwise} if none of them sets it.
      */
     Path dataDirectory(AgentCommand command, Path otherwise) {
         return source(command).dataDirectory(command.global.dataDirectory, otherwise);

@@ -25,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code config set}: writes settings to a drop-in file, and applies the reloadable ones if the node is running. */
+/**
+ * {@code config set}: writes settings to {@code config.d/90-set.yaml}. A running node then applies those settings that
+ * need no restart.
+ */
 @Command(
         name = "set",
         description = {
@@ -35,10 +38,13 @@ import picocli.CommandLine.Parameters;
             "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
         })
 final class ConfigSetCommand extends AgentCommand {
-    /** The settings that {@code init} or {@code join} fixes permanently. */
+    /** The settings that cannot be changed after {@code init} or {@code join} has created the node. */
     private static final Set<Key> FIXED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
 
-    /** The cluster-wide settings, which the first node stores in the system records. */
+    /**
+     * The settings that {@code config set} rejects because they apply to the whole cluster: {@code init} stores them in
+     * the replicated cluster metadata.
+     */
     private static final Set<Key> CLUSTER_WIDE = Set.of(Key.VOTERS, Key.STANDBYS);
 
     private static final Duration CALL = Duration.ofSeconds(30);

@@ -15,17 +15,17 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A private temporary directory for a copy of a store. It is deleted on close and if the command is interrupted.
- * Leftovers of killed commands are deleted when the next such directory is created. A file lock distinguishes leftovers
- * from directories in use, even across containers.
+ * A private temporary directory in which the {@code sql} command keeps a copy of a node's database. It is deleted on
+ * close and if the command is interrupted. Directories left by killed commands are deleted when the next one is
+ * created; a file lock distinguishes them from directories in use, even across containers.
  */
 final class CopyDirectory implements AutoCloseable {
     private static final String NAME = "node-agent-sql-";
     private static final String COPY = "copy";
 
     /**
-     * The lock file. It sorts before the copy and is therefore deleted last, so a partly deleted directory is still
-     * recognized as a leftover.
+     * The name of the lock file that marks a temporary directory as in use. Files are deleted in reverse name order, so
+     * this one goes last, and a partly deleted directory is still recognized as abandoned.
      */
     private static final String LOCK = "a.lock";
 
@@ -41,7 +41,9 @@ final class CopyDirectory implements AutoCloseable {
         Path root = Files.createTempDirectory(parent, NAME);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteIfPossible(root), "copy-cleanup"));
         deleteLeftovers(parent, root);
-        Path unnamed = root.resolve("new"); // renamed only after it is locked
+        // Lock the file under a temporary name, so that no other command finds an unlocked lock file and deletes this
+        // directory.
+        Path unnamed = root.resolve("new");
         FileChannel lock = FileChannel.open(unnamed, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try {
             lock.lock();
@@ -55,7 +57,7 @@ final class CopyDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns the initially empty directory for the copy. */
+    /** Returns the initially empty subdirectory into which the caller copies the database. */
     Path path() {
         return root.resolve(COPY);
     }
@@ -72,8 +74,8 @@ final class CopyDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns whether a directory is an unlocked leftover. Symbolic links and other users' directories are skipped,
-     * because they could be planted to get other data deleted.
+     * Returns whether a temporary directory was left by a killed command, that is, its lock file is not locked. Returns
+     * false for symbolic links and other users' directories, which an attacker could plant to get other data deleted.
      */
     private static boolean isLeftover(Path directory, UserPrincipal owner) {
         try {
@@ -86,7 +88,7 @@ final class CopyDirectory implements AutoCloseable {
                 return taken != null;
             }
         } catch (IOException | OverlappingFileLockException e) {
-            return false; // it is being created or deleted
+            return false; // another command is creating or deleting the directory
         }
     }
 
@@ -94,7 +96,7 @@ final class CopyDirectory implements AutoCloseable {
         try {
             delete(directory);
         } catch (IOException | UncheckedIOException e) {
-            // The next command retries the deletion.
+            // The next command that creates such a directory retries the deletion.
         }
     }
 

@@ -5,7 +5,10 @@ import io.quorlite.agent.tables.KeyTables;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Shows the progress of copying keys, once the copy has taken more than a second. */
+/**
+ * Shows the progress of the {@code sql} command while it copies keys into queryable tables. Prints nothing during the
+ * first second.
+ */
 final class CopyProgress implements KeyTables.Progress {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 

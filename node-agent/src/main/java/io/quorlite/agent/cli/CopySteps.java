@@ -15,11 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The steps and output that {@code import} and {@code export} share. An instance serves one run. */
+/**
+ * The steps that the {@code import} and {@code export} commands share: inspecting, copying and comparing keys, and
+ * printing the results. An instance serves one command invocation.
+ */
 final class CopySteps {
     private static final String RETRY_HINT = "Run the same command again to resume; it copies only the differences.";
 
-    /** The minimum interval between progress updates. */
+    /** The minimum interval between progress updates, in nanoseconds. */
     private static final long UPDATE_NANOS = 500_000_000;
 
     private final AgentCommand command;
@@ -34,10 +37,11 @@ final class CopySteps {
     private long targetRevision;
 
     /**
-     * Creates the steps.
+     * Prepares one import or export.
      *
-     * @param route identifies source, target and prefix, so that only the same copy can follow a finished one
-     * @param otherTarget the advice if the target already has keys
+     * @param route identifies the source, target and key prefix; only a command with the same route can update the
+     *     target of a finished copy incrementally
+     * @param otherTarget the hint to print if the target is not empty
      */
     CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String otherTarget) {
         this.command = command;
@@ -49,7 +53,10 @@ final class CopySteps {
         this.receiptFile = CopyReceipt.file(command.folder().root(), route);
     }
 
-    /** Inspects source and target, and throws if the copy cannot succeed. */
+    /**
+     * Scans the source's keys and returns their totals. Throws if the target is not usable, the source has no matching
+     * keys, or a key is too large.
+     */
     Contents inspect() throws IOException {
         if (!target.hasUnfinishedCopy()) {
             CopyReceipt finished = CopyReceipt.read(receiptFile);
@@ -89,7 +96,7 @@ final class CopySteps {
         lines.result(kind, Map.of("type", "result", "dryRun", true, "source", source.name(), "target", target.name()));
     }
 
-    /** Copies all keys, then compares source and target. */
+    /** Copies all keys from the source to the target, then compares the two. Throws if they differ. */
     KeyComparison copyAndCompare(Contents contents) {
         Thread interrupted = new Thread(() -> {
             command.err().println("\nInterrupted. " + RETRY_HINT);
@@ -163,14 +170,14 @@ final class CopySteps {
         }
     }
 
-    /** Reports the data that a copy leaves behind. */
+    /** Prints which kinds of data the import or export does not copy, such as history and users. */
     void noteOmitted(String omitted) {
         lines.done("not copied", omitted);
     }
 
     /**
-     * Deletes the copy's marker key from the target. The outcome of this step may be unknown even though the data is
-     * complete.
+     * Deletes the key that marks the target as holding an unfinished copy. If the deletion fails, the error explains
+     * that the copied data is nevertheless complete.
      */
     private void finish() {
         try {
@@ -205,7 +212,8 @@ final class CopySteps {
     }
 
     /**
-     * Warns that running clients could miss changes if the target's revision is lower than the source's.
+     * Prints a warning if the target's revision is lower than the source's, because running clients that switch to the
+     * target would miss watch events.
      *
      * @return the source's revision minus the target's
      */

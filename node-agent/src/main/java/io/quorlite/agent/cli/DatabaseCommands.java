@@ -49,7 +49,10 @@ final class DatabaseCommands {
             return ExitCode.OK;
         }
 
-        /** Prints how to open a database that is named like a subcommand, which may have been the user's intent. */
+        /**
+         * Prints how to open a database whose name is also an {@code sql} subcommand. A user who types {@code sql list}
+         * may have meant to open a database called "list".
+         */
         private void sayHowToOpen(String name) {
             err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
                     + global.forThisNode());
@@ -88,7 +91,7 @@ final class DatabaseCommands {
             })
     static final class Import extends AgentCommand {
         @Parameters(index = "0", paramLabel = "FILE", description = "The SQLite file.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         Path file;
 
         @Parameters(
@@ -123,8 +126,8 @@ final class DatabaseCommands {
         }
 
         /**
-         * Adds a hint on how to drop the partly imported database. It is not dropped automatically, because other
-         * clients may have written to it.
+         * Returns the import's error with a hint on how to drop the partly imported database. That database is not
+         * dropped automatically, because other clients may have written to it.
          */
         private AgentException unfinished(AgentException why) {
             return new AgentException(
@@ -171,7 +174,7 @@ final class DatabaseCommands {
                 index = "1",
                 paramLabel = "FILE",
                 description = "The file to create, or a directory in which to create it.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         Path file;
 
         @Option(

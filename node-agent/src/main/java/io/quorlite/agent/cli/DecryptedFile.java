@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DecryptedFile implements AutoCloseable {
     private final Path file;
-    private final @Nullable Path made; // the temporary directory; null if not encrypted
+    // the temporary directory of the decrypted copy; null if the backup is not encrypted
+    private final @Nullable Path made;
 
     private DecryptedFile(Path file, @Nullable Path made) {
         this.file = file;
@@ -47,7 +48,8 @@ final class DecryptedFile implements AutoCloseable {
         directory.toFile().deleteOnExit();
         DecryptedFile decrypted =
                 new DecryptedFile(directory.resolve(Objects.requireNonNull(file.getFileName())), directory);
-        decrypted.file.toFile().deleteOnExit(); // registered last, so it is deleted before its directory
+        // deleteOnExit runs in reverse order, so the file is deleted before its directory
+        decrypted.file.toFile().deleteOnExit();
         boolean whole = false;
         try {
             EncryptedBackup.decrypt(file, decrypted.file, passphrase);

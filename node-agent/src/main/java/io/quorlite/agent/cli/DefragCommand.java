@@ -35,7 +35,10 @@ import picocli.CommandLine.Option;
 final class DefragCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** The duration of one request, and so the longest that a member continues after the command is interrupted. */
+    /**
+     * The time for which one admin API request defragments. If the command is interrupted, the member therefore
+     * continues for at most this long.
+     */
     private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
@@ -51,7 +54,7 @@ final class DefragCommand extends AgentCommand {
     String pause = "60s";
 
     /**
-     * The result for one member.
+     * The result of defragmenting one member.
      *
      * @param error why defragmentation failed or is incomplete, or null on success
      */
@@ -92,7 +95,7 @@ final class DefragCommand extends AgentCommand {
             if (worked && !next.get().state().equals("down")) {
                 pause(between, progress);
                 worked = false;
-                next = next(node, seen); // the leader may have changed
+                next = next(node, seen); // the leader may have changed during the pause
                 if (next.isEmpty()) {
                     return done;
                 }
@@ -108,7 +111,8 @@ final class DefragCommand extends AgentCommand {
                 done.add(one(node, member, progress));
                 worked = true;
             } catch (AgentException e) {
-                worked |= e.exitCode() != ExitCode.VERSION_SKEW; // a member that is too old did no work
+                // a member whose version lacks defragmentation did no work, so no pause is needed
+                worked |= e.exitCode() != ExitCode.VERSION_SKEW;
                 done.add(report(new Member(member.name(), null, null, false, e.getMessage()), progress));
             }
         }
@@ -135,9 +139,9 @@ final class DefragCommand extends AgentCommand {
     }
 
     /**
-     * Defragments one member in steps, until it is done or the timeout expires.
+     * Defragments one member with a series of short admin API requests, until it is done or the timeout expires.
      *
-     * @param member the member, or null for the node that the command addresses
+     * @param member the member, or null for the node that the command is connected to
      */
     private Member one(AdminClient node, @Nullable MemberStatus member, ProgressLines progress) {
         long endNanos = System.nanoTime() + timeout(LIMIT).toNanos();

@@ -82,7 +82,10 @@ final class DemoCommand extends AgentCommand {
         return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - startNanos) / 1e9);
     }
 
-    /** The interactive part of the demo, which lasts while the writes run. */
+    /**
+     * The interactive phase of the demo: kills the leader or restarts a node on a key press, while the write workload
+     * runs.
+     */
     private static final class Play {
         private final DemoCluster cluster;
         private final DemoWorkload writes;
@@ -95,7 +98,7 @@ final class DemoCommand extends AgentCommand {
         }
 
         /**
-         * Runs the demo.
+         * Handles key presses until the demo ends, then verifies that no acknowledged write was lost.
          *
          * @param limit the duration of an automatic run, or null to run until the user quits
          */
@@ -128,8 +131,8 @@ final class DemoCommand extends AgentCommand {
         }
 
         /**
-         * Returns the next key, pressed by the user or scheduled by the script. Shows the cluster's state while
-         * waiting.
+         * Returns the next key press, from the user or from the scheduled {@code cues} of an automatic run. Shows the
+         * cluster's state while waiting.
          */
         private char next(KeyPresses keys, Deque<Cue> cues) throws InterruptedException {
             while (true) {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** {@code docs}: generates a Markdown reference from the command definitions, so that two releases can be compared. */
+/**
+ * {@code docs}: prints a Markdown reference of all commands, options and settings. Users can search it, or diff the
+ * output of two releases.
+ */
 @Command(
         name = "docs",
         description = "Prints a Markdown reference of all commands, options and settings of this version, for"

@@ -14,7 +14,8 @@ final class ErrorReporter {
     /**
      * Prints the failure and returns the exit code.
      *
-     * @param newcomer whether this host is joining and has no node to query yet
+     * @param newcomer whether the failed command is {@code join}, in which case this host has no node yet that
+     *     suggested commands could address
      */
     static int report(Exception failure, GlobalOptions options, boolean newcomer, PrintWriter err) {
         AgentException plain = ErrorTranslator.toAgentException(failure);
@@ -25,7 +26,8 @@ final class ErrorReporter {
                 SuggestedCommands.withNodeOptions(plain.hint(), options, newcomer));
         if (options.output.isMachine()) {
             err.println(ErrorJson.of(refusal));
-        } else if (AgentLogging.isStructured()) { // a running node's stderr is its JSON log
+        } else if (AgentLogging.isStructured()) {
+            // a running node's stderr is its JSON log, which must contain no plain text
             AgentLogging.logFatal(refusal, failure);
         } else {
             err.println(refusal.text());

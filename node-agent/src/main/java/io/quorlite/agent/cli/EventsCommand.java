@@ -78,7 +78,8 @@ final class EventsCommand extends GroupCommand {
                     return ExitCode.OK;
                 }
                 Confirmation.ask(this, "Delete " + listed.words() + "?");
-                wish = all.after(listed.revision, null); // delete only what the user confirmed
+                // delete only events up to the revision of the listing that the user confirmed
+                wish = all.after(listed.revision, null);
             }
             show(steps(node, wish, progress), progress);
             return ExitCode.OK;
@@ -92,8 +93,8 @@ final class EventsCommand extends GroupCommand {
         }
 
         /**
-         * Runs cleanup steps until none remain. Events written after the first step are skipped, so the loop
-         * terminates.
+         * Sends cleanup requests to the node, one per batch of Kubernetes events, and returns all events that were
+         * found or deleted. Events written after the first request are skipped, so the loop terminates.
          */
         private Events steps(AdminClient node, EventsCleanupRequest first, ProgressLines progress) {
             Events events = new Events();
@@ -133,13 +134,16 @@ final class EventsCommand extends GroupCommand {
             }
         }
 
-        /** Escapes a key for the terminal, because event keys are untrusted input. */
+        /**
+         * Escapes the etcd key of a Kubernetes event for printing, because a key is untrusted input and may contain
+         * terminal control characters.
+         */
         private static String text(String key) {
             return Bytes.utf8(key).toString();
         }
     }
 
-    /** The accumulated events of all steps. */
+    /** The Kubernetes events that a series of cleanup requests has found or deleted. */
     private static final class Events {
         private final List<EventsStep.Event> all = new ArrayList<>();
         private long bytes;

@@ -33,7 +33,7 @@ final class ExportCommand extends AgentCommand {
             required = true,
             paramLabel = "URL",
             description = "The target etcd: https://host:2379, http://host:2379 or unix:///path.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     String to;
 
     @Option(

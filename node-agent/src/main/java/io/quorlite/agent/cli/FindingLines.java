@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Prints the findings of checks as text or in a machine-readable format. Stateless. */
+/**
+ * Prints the results of diagnostic checks, each with its verdict (pass, warn or reject), as text or in a
+ * machine-readable format. Stateless.
+ */
 final class FindingLines {
     /** The labels to display in place of a finding's name, which stays unchanged in the output forms for scripts. */
     private static final Map<String, String> LABELS = Map.of(UpgradeCheck.DISK_SPACE, "disk");
@@ -14,9 +17,9 @@ final class FindingLines {
     private FindingLines() {}
 
     /**
-     * Prints the findings.
+     * Prints check results in the command's output format.
      *
-     * @param kind the {@code kind} field of machine-readable output
+     * @param kind the {@code kind} field of JSON or YAML output
      */
     static void show(AgentCommand command, String kind, List<Finding> findings) {
         GlobalOptions global = command.global;

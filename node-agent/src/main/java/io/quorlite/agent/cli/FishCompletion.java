@@ -40,7 +40,7 @@ final class FishCompletion {
                 names.append(name.startsWith("--") ? " -l " + name.substring(2) : " -s " + name.substring(1));
             }
             if (option.arity().max() > 0) {
-                names.append(" -r -F"); // a value follows, which may be a file
+                names.append(" -r -F"); // fish flags: the option requires a value (-r), which may be a file name (-F)
             }
             line(script, when, names.toString().strip(), option.description());
         }

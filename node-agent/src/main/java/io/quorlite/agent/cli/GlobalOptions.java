@@ -54,8 +54,8 @@ final class GlobalOptions {
     boolean yes;
 
     /**
-     * Inherits the options that preceded the subcommand's name, unless they were repeated after it. Ignoring them could
-     * address the wrong node.
+     * Copies the options that were given to the parent command, as in {@code sql --data-dir DIR list}, unless the
+     * subcommand sets them too. Otherwise the subcommand could operate on the wrong node.
      */
     void addFrom(GlobalOptions outer) {
         if (endpoint == null && dataDirectory == null) {
@@ -73,8 +73,8 @@ final class GlobalOptions {
     }
 
     /**
-     * Returns the {@code --data-dir} option to append to a suggested command, so that it addresses the same node. Empty
-     * if none was given.
+     * Returns the user's {@code --data-dir} option, with a leading space, or an empty string if it was not given.
+     * Callers append it to a command that they suggest in a message, so that the suggestion addresses the same node.
      */
     String forThisNode() {
         return dataDirectory == null ? "" : " --data-dir " + SuggestedCommands.quoted(dataDirectory.toString());

@@ -35,7 +35,7 @@ final class ImportCommand extends AgentCommand {
             required = true,
             paramLabel = "SOURCE",
             description = "The source: https://host:2379, http://host:2379, unix:///path/kine.sock:12379, or a file.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     String from;
 
     @Option(

@@ -12,17 +12,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the contents of a data directory that cannot be renamed, such as a mount point. The old entries move into a subdirectory, and
- * the new ones move up from another. That takes many renames, so a journal lets the next command finish an interrupted move.
+ * Replaces the contents of a data directory that cannot be renamed, such as a mount point. The old files move into one
+ * subdirectory, and the new files move up from a staging subdirectory. That takes many renames, so a journal file lets
+ * the next command finish an interrupted move.
  *
- * <p>The journal has three lines: the phase, the subdirectory for the old entries, and the one with the new entries, which may be empty.
+ * <p>The journal has three lines: the phase, the subdirectory for the old files, and the staging subdirectory (an empty
+ * line if there is none).
  */
 final class InPlaceMove {
     private static final String JOURNAL = ".moving";
     private static final String OLD_OUT = "out";
     private static final String NEW_IN = "in";
 
-    /** Entries that never move: the file system's, the directory lock, and those of this class. */
+    /**
+     * The names in a data directory that are never moved: {@code lost+found}, the lock file, the journal of the move,
+     * the staging directories of {@code join} and {@code restore}, and directories of old data.
+     */
     private static final Pattern FIXED =
             Pattern.compile("lost\\+found|lock|\\.moving(\\.new)?|\\.joining|\\.restoring|old-\\d{8}-\\d{6}(-\\d+)?");
 
@@ -32,8 +37,9 @@ final class InPlaceMove {
     private InPlaceMove() {}
 
     /**
-     * Returns whether {@code root} exists and must be replaced in place, because renaming it would fail or would take
-     * the data off its mounted or linked disk.
+     * Returns whether the data directory {@code root} exists and its contents must be replaced file by file. That is
+     * the case if renaming the directory would fail, or if its replacement would no longer be on the mounted or
+     * symlinked disk.
      */
     static boolean isNeeded(Path root) throws IOException {
         Path parent = root.getParent();
@@ -66,10 +72,11 @@ final class InPlaceMove {
     }
 
     /**
-     * Moves the entries of {@code root} into {@code aside}, and those of {@code made} into {@code root}. The caller holds the directory's lock.
+     * Moves the files of the data directory {@code root} into {@code aside}, then moves the files of {@code made} into
+     * {@code root}. The caller holds the data directory's lock.
      *
-     * @param aside a subdirectory that does not exist
-     * @param made a subdirectory; null to leave {@code root} empty
+     * @param aside the subdirectory of {@code root} to create for the old files
+     * @param made the subdirectory of {@code root} with the new files; null to leave {@code root} empty
      */
     static void run(Path root, Path aside, @Nullable Path made) throws IOException {
         write(
@@ -80,7 +87,10 @@ final class InPlaceMove {
         finish(root);
     }
 
-    /** Completes the move that the journal describes. The caller holds the directory's lock. */
+    /**
+     * Performs the remaining renames of a data directory replacement, as recorded in the journal file in {@code root}.
+     * The caller holds the data directory's lock.
+     */
     static void finish(Path root) throws IOException {
         List<String> journal = Files.readAllLines(root.resolve(JOURNAL));
         if (journal.size() != 3

@@ -59,7 +59,8 @@ final class InitCommand extends AgentCommand {
         requireNew(folder);
         boolean kept = folder.hasData();
         if (kept) {
-            new NodeStart(folder).requireOwner(); // before creating files that the owner could not open
+            // check first, so that init creates no files that the data directory's owner cannot open
+            new NodeStart(folder).requireOwner();
         }
         PkiDirectory pki = new PkiDirectory(folder.pki());
         boolean certified = pki.hasNode() || pki.hasKeyEncryptionKey();
@@ -85,7 +86,12 @@ final class InitCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Removes the files of a failed attempt, so that {@code init} can be retried with a different CA or none. */
+    /**
+     * Removes the files that a failed {@code init} created, so that it can be retried with or without
+     * {@code --ca-cert}.
+     *
+     * @param certified whether the node had certificates or keys before this {@code init}; if so, they are kept
+     */
     private static void rollBack(DataFolder folder, boolean certified) throws IOException {
         ProvidedCa.delete(folder);
         if (!certified) {

@@ -34,7 +34,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code inspect}: writes a support bundle. */
+/** {@code inspect}: writes a support bundle, an archive of a node's status, settings and logs for bug reports. */
 @Command(
         name = "inspect",
         description = {
@@ -52,7 +52,7 @@ final class InspectCommand extends AgentCommand {
 
     private static final String CERTIFICATES = "certificates.json";
 
-    /** The admin API path to query for each file of the bundle. */
+    /** Maps the name of a file in the support bundle to the admin API path that provides its content. */
     private static final Map<String, String> API_PATHS = new LinkedHashMap<>();
 
     static {
@@ -89,7 +89,7 @@ final class InspectCommand extends AgentCommand {
             addApiResponses(bundle, node, here && !Files.isDirectory(folder().pki()));
         } catch (AgentException e) {
             if (!here) {
-                throw e; // a remote node has no local files to collect
+                throw e; // for a remote node, the admin API is the only source of information
             }
             API_PATHS.keySet().forEach(file -> bundle.addMissing(file, e));
             bundle.add("settings-of-next-start.json", () -> settings(folder()));
@@ -122,9 +122,9 @@ final class InspectCommand extends AgentCommand {
     }
 
     /**
-     * Adds the node's admin API responses to the bundle.
+     * Adds the node's admin API responses to the support bundle.
      *
-     * @param plain whether the node runs in plaintext and so has no certificates
+     * @param plain whether the node runs without TLS and so has no certificates
      */
     private void addApiResponses(SupportBundle bundle, AdminClient node, boolean plain) throws InterruptedException {
         for (Map.Entry<String, String> answer : API_PATHS.entrySet()) {

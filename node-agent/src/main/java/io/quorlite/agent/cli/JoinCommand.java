@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code join}: adds this host to the cluster that issued the token. It succeeds once the node is in the committed
- * membership, has caught up, has its role and serves requests. Otherwise the join is rolled back.
+ * {@code join}: adds this host to the cluster that issued the join token. The command succeeds once the new node is a
+ * committed member, has caught up, has a role (such as voter) and serves requests. Otherwise the join is rolled back.
  */
 @Command(
         name = "join",
@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    /** The state that {@code --wait} waits for. */
+    /** The values of {@code --wait}: how far the new node must have progressed before {@code join} returns. */
     enum Wait {
         READY,
         JOINED,
@@ -59,7 +59,7 @@ final class JoinCommand extends AgentCommand {
     @Mixin
     final ConfigOptions options = new ConfigOptions();
 
-    /** The token, in several parts if it was pasted with line breaks. */
+    /** The join token. The shell splits it into several arguments if it was pasted with spaces or line breaks. */
     @Parameters(arity = "0..*", paramLabel = "TOKEN", description = "The join token that add-node printed.")
     List<String> token = new ArrayList<>();
 
@@ -170,10 +170,12 @@ final class JoinCommand extends AgentCommand {
     }
 
     /**
-     * Requests admission and stores the grant, or resumes an earlier attempt that was already admitted. For crash
-     * safety the order is: the key, the request, the join ticket and configuration file, and finally the certificates.
+     * Asks a member to admit this node, and stores the member ID and certificates that it returns. Does nothing if an
+     * earlier {@code join} already stored them. So that a crash can be recovered from, the order is: write the private
+     * key, send the request, write the {@link JoinTicket} and the configuration file, and finally write the
+     * certificates.
      *
-     * @return the member that granted the request, or empty if an earlier grant was reused
+     * @return the member that admitted this node, or empty if an earlier {@code join} was admitted
      */
     private Optional<PeerAddress> obtainGrant(
             DataFolder folder, NodeSetup setup, JoinToken parsed, Duration limit, ProgressLines progress)
@@ -198,7 +200,8 @@ final class JoinCommand extends AgentCommand {
             grant = exchange.send(millis -> request(parsed, request, setup, node, millis, folder, limit), limit);
         } catch (AgentException e) {
             if (e.exitCode() != ExitCode.TIMEOUT) {
-                cleanUp(folder, pki); // nothing was granted, so clean up
+                // the cluster did not admit this node, so delete the key pair and empty directories
+                cleanUp(folder, pki);
             }
             throw e;
         }
@@ -253,7 +256,7 @@ final class JoinCommand extends AgentCommand {
                 Files.deleteIfExists(folder.root());
             }
         } catch (java.nio.file.DirectoryNotEmptyException e) {
-            return; // the directory existed before and has other files
+            return; // the data directory existed before the join and has other files, so keep it
         }
     }
 }

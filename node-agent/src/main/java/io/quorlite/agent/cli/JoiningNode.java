@@ -26,8 +26,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A joining node between its admission and its first role. This class starts the node, monitors it, and rolls the join
- * back if it fails. Not thread-safe.
+ * The second half of {@code join}, after the cluster has admitted the new node: starts the node, waits until it has a
+ * role (such as voter), and rolls the join back on failure. Not thread-safe.
  */
 final class JoiningNode {
     private static final long POLL_MILLIS = 150;
@@ -55,7 +55,7 @@ final class JoiningNode {
 
     void start() throws IOException, InterruptedException {
         if (background.process().isPresent()) {
-            return; // an earlier attempt started it
+            return; // an earlier join command already started the node
         }
         started = new NodeStart(folder).begin();
         started.awaitReady(false, left());
@@ -66,9 +66,10 @@ final class JoiningNode {
     }
 
     /**
-     * Waits until the node has its first role and, if {@code serving} is set, serves requests.
+     * Waits until the cluster has assigned the joining node a role and, if {@code serving} is set, the node serves
+     * requests.
      *
-     * @param contact a member that can roll the join back, or null if none is known
+     * @param contact the member to ask for this node's removal if the join fails, or null if none is known
      */
     void await(boolean serving, @Nullable PeerAddress contact, long startNanos)
             throws IOException, InterruptedException {
@@ -104,8 +105,8 @@ final class JoiningNode {
         boolean everServed = false;
         while (System.nanoTime() < deadlineNanos) {
             requireAlive(contact);
-            // Read first: after a linearizable read the node has applied all earlier commits, including the record of
-            // its own role.
+            // Check readiness before reading the status. The check does a linearizable read, after which the node has
+            // applied all earlier commits, including the one that assigns its role.
             boolean serves = serves();
             everServed |= serves;
             ClusterStatus cluster = clusterStatus();
@@ -183,8 +184,8 @@ final class JoiningNode {
     }
 
     /**
-     * Polls briefly until all voters respond, so that a momentarily busy voter does not make the reported fault
-     * tolerance too low.
+     * Returns the cluster status to report after the join. Polls briefly until all voters respond, so that a
+     * momentarily busy voter does not make the reported fault tolerance too low.
      */
     private ClusterStatus settled(ClusterStatus first) throws InterruptedException {
         ClusterStatus cluster = first;
@@ -225,8 +226,8 @@ final class JoiningNode {
     }
 
     /**
-     * Has the cluster remove the node, then stops it and moves its data aside. If the removal cannot be confirmed, the
-     * node may be a voter, so it keeps running with its data.
+     * Rolls back a failed join and throws: removes the node from the cluster, stops it and moves its data aside. If the
+     * removal cannot be confirmed, the node may be a voter, so it keeps running with its data.
      */
     private void rollBack(@Nullable PeerAddress contact, String why) throws IOException, InterruptedException {
         progress.endLine();
@@ -264,7 +265,7 @@ final class JoiningNode {
             }
             return true;
         } catch (AgentException e) {
-            return e.code().equals("NOT_FOUND"); // it has been removed already
+            return e.code().equals("NOT_FOUND"); // the member has already been removed
         }
     }
 }

@@ -21,7 +21,7 @@ final class KeyPresses implements AutoCloseable {
     /** The key that quits. Also delivered for Ctrl-C and at the end of input. */
     static final char END = 'q';
 
-    /** The instance to use if there is no terminal. */
+    /** An instance that never reports a key press, for use without a terminal. */
     static final KeyPresses NONE = new KeyPresses("");
 
     private static final int WAITING_MAX = 8;
@@ -47,7 +47,7 @@ final class KeyPresses implements AutoCloseable {
         return keys;
     }
 
-    /** Handles Ctrl-C. The first one requests a graceful end, and the second exits immediately. */
+    /** Handles Ctrl-C. The first Ctrl-C is delivered as the quit key, and the second exits the process immediately. */
     private void interrupt() {
         if (interrupted.getAndSet(true)) {
             System.exit(ExitCode.INTERRUPTED.number());
@@ -62,7 +62,7 @@ final class KeyPresses implements AutoCloseable {
                 pressed.offer((char) key); // drops the key if the queue is full
             }
         } catch (IOException e) {
-            // Treat it as the end of input.
+            // Treat a read error as the end of input.
         }
         pressed.offer(END);
     }

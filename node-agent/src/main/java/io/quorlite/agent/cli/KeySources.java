@@ -20,11 +20,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the source from which {@code sql} reads keys: a running node, a stopped node's directory, or a backup.
- * Temporary copies are unlinked once they are open, so they disappear however the command exits.
+ * Opens the source from which {@code sql --kv} reads etcd keys: a running node, a stopped node's data directory, or a
+ * backup. If a temporary copy of the database is needed, its file is deleted as soon as it is open, so the copy
+ * disappears however the command exits.
  */
 final class KeySources {
-    /** The default timeout for fetching one page of keys. */
+    /** The default timeout of one admin API request for a page of keys. */
     private static final Duration PAGE = Duration.ofSeconds(60);
 
     private KeySources() {}
@@ -49,8 +50,8 @@ final class KeySources {
     }
 
     /**
-     * Opens a copy of a stopped node's data. The node cannot start during the copy, so this is done only on explicit
-     * request.
+     * Copies a stopped node's key-value database and opens the copy. The node cannot start while it is being copied, so
+     * the user must request this with {@code --stopped}.
      */
     static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
         if (command.global.endpoint != null) {
@@ -82,8 +83,8 @@ final class KeySources {
     }
 
     /**
-     * Returns a note on Raft log entries that are not in the database yet, or an empty string. An unreadable log is not
-     * an error, because the keys can still be read.
+     * Returns a message that warns of Raft log entries that the stopped node has not applied to its database, or an
+     * empty string if there are none. An unreadable log only changes the message, because the keys can still be read.
      */
     private static String unappliedEntriesNote(StoppedDirectory stopped) {
         try {
@@ -123,9 +124,9 @@ final class KeySources {
 
     private interface Copy {
         /**
-         * Creates the copy and returns its path.
+         * Copies or converts a key-value database into {@code directory}, and returns the path of the new file.
          *
-         * @param directory a private directory for the copy
+         * @param directory an empty, private temporary directory
          */
         Path into(Path directory) throws IOException;
     }

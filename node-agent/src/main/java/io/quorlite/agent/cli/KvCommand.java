@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv}: read-only access to the key space. */
+/** {@code kv}: gets, lists and watches etcd keys. It cannot change them. */
 @Command(
         name = "kv",
         description = "Reads the keys that clients have stored. Non-printable bytes in a key are written as \\xNN.",
@@ -31,7 +31,10 @@ final class KvCommand extends GroupCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String LINE = "%12s  %8s  %s%n";
 
-    /** Fetches and parses one page. {@code query} consists of alternating parameter names and values. */
+    /**
+     * Fetches one page of a paginated admin API route and parses the JSON response. {@code query} consists of
+     * alternating parameter names and values.
+     */
     private static <T> T page(AgentCommand command, String path, Class<T> type, Object... query) {
         return Json.read(text(command, path, query), type);
     }

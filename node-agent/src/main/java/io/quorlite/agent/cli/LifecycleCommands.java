@@ -22,7 +22,10 @@ import picocli.CommandLine.Option;
 final class LifecycleCommands {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
-    /** The timeout of the quorum check before a stop. It is longer than the quorum guard waits for voters. */
+    /**
+     * The timeout of the request that asks whether stopping this node would cost the cluster its quorum. It exceeds the
+     * time for which the server waits for the voters to respond.
+     */
     private static final Duration STOP_CHECK_TIMEOUT = Duration.ofSeconds(6);
 
     private LifecycleCommands() {}
@@ -58,7 +61,8 @@ final class LifecycleCommands {
     static final class Restart extends AgentCommand {
         @Override
         ExitCode execute() throws Exception {
-            new NodeStart(folder()).requireOwner(); // check before stopping the node
+            // check first, so that the node is not stopped if this user cannot start it again
+            new NodeStart(folder()).requireOwner();
             stop(this);
             return start(this, true);
         }
@@ -131,7 +135,10 @@ final class LifecycleCommands {
                 String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - startNanos) / 1e9));
     }
 
-    /** Rejects another user's process up front, because signalling it would fail silently. */
+    /**
+     * Throws if the node's process belongs to another user and the caller is not root. The stop signal would otherwise
+     * fail silently.
+     */
     private static void requireOwn(ProcessHandle process) {
         String self = ProcessHandle.current().info().user().orElse("root");
         String owner = process.info().user().orElse(self);
@@ -146,8 +153,8 @@ final class LifecycleCommands {
     }
 
     /**
-     * Returns the quorum guard's objection to stopping the node. Empty if there is none, there is no leader, or the
-     * check fails.
+     * Asks the cluster whether stopping this node would cost it its quorum, and returns the resulting warning. Returns
+     * an empty string if the stop is safe, there is no leader, or the request fails.
      */
     private static String objection(AdminClient client) {
         try {
@@ -157,7 +164,7 @@ final class LifecycleCommands {
                     : client.get("/v1/members/" + self.id() + "/stop", StopCheck.class, STOP_CHECK_TIMEOUT)
                             .objection();
         } catch (AgentException e) {
-            return ""; // also if an older leader lacks the route
+            return ""; // do not block the stop; the request also fails if the leader's version lacks this check
         }
     }
 

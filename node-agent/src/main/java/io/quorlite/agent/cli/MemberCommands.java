@@ -14,13 +14,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that change members. Any node accepts them and forwards them to the leader. */
+/**
+ * The cluster administration commands, such as {@code remove-node}, {@code promote}, {@code drain} and
+ * {@code move-leader}. Any node accepts their requests and forwards them to the leader.
+ */
 final class MemberCommands {
     private static final Duration LIMIT = Duration.ofSeconds(120);
 
     private MemberCommands() {}
 
-    /** The node's response to a member operation. */
+    /** The admin API's response to a change of one member, such as a removal, a role change or a drain. */
     record Result(String id, String name, String state) {}
 
     record Leader(String from, String leader) {}
@@ -35,7 +38,7 @@ final class MemberCommands {
             return "/v1/members/" + URLEncoder.encode(node, StandardCharsets.UTF_8);
         }
 
-        /** Returns {@code node} or, if it is null, the name of the node that the command addresses. */
+        /** Returns {@code node} or, if it is null, the name of the node that the command is connected to. */
         String named(@Nullable String node) {
             return node != null
                     ? node

@@ -43,7 +43,7 @@ final class MonitoringCommand extends GroupCommand {
                 paramLabel = "DIR",
                 required = true,
                 description = "The output directory, which is created if it does not exist.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @SuppressWarnings("NullAway.Init") // injected by picocli
         Path directory;
 
         @Option(
@@ -98,8 +98,9 @@ final class MonitoringCommand extends GroupCommand {
         }
 
         /**
-         * Returns a member's scrape address. The admin port serves both the etcd and the Quorlite metrics, but a
-         * plaintext cluster has only the client port.
+         * Returns the address from which Prometheus scrapes a member, or an empty stream if it is unknown. With TLS,
+         * this is the admin port, which serves both etcd-compatible and Quorlite metrics. A plaintext cluster has no
+         * admin port, so the client port is used.
          */
         private static Stream<String> address(MemberStatus member, boolean secured) {
             return secured

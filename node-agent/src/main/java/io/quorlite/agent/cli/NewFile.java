@@ -5,7 +5,10 @@ import io.quorlite.agent.refusal.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Validates the path of a command's output file before the work starts. */
+/**
+ * Resolves and validates the path of a file that a command will create, such as a backup, before the command does any
+ * work.
+ */
 final class NewFile {
     private NewFile() {}
 

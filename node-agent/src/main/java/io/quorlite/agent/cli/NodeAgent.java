@@ -68,8 +68,8 @@ final class NodeAgent {
     private record Sub(String name, Class<?> type) {}
 
     /**
-     * Creates the parser for a command line that starts with {@code word}. If that is a command, only that command is
-     * registered: introspecting all of them would add 200 ms to startup.
+     * Creates the picocli parser for a command line whose first argument is {@code word}. If that argument names a
+     * subcommand, only that subcommand is registered, because introspecting all of them would add 200 ms to startup.
      */
     static CommandLine parser(String word) {
         CommandLine parser = new CommandLine(new NodeAgent());
@@ -81,7 +81,8 @@ final class NodeAgent {
         }
         CommandLine sql = parser.getSubcommands().get("sql");
         if (sql != null) {
-            sql.setAllowSubcommandsAsOptionParameters(true); // so that --database can name a database like a subcommand
+            // lets --database take a value that is also a subcommand's name, such as "list"
+            sql.setAllowSubcommandsAsOptionParameters(true);
         }
         return parser;
     }
@@ -90,7 +91,9 @@ final class NodeAgent {
         return COMMANDS.stream().anyMatch(sub -> sub.name.equals(word));
     }
 
-    /** Provides the version of this binary and the etcd version that it reports. */
+    /**
+     * Provides the output of {@code --version}: this binary's version and the etcd version that it reports to clients.
+     */
     static final class Versions implements IVersionProvider {
         @Override
         public String[] getVersion() {

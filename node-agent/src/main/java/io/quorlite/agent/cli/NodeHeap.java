@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The maximum heap with which this host starts a node, as far as a command can tell. */
+/**
+ * Checks, before a restore, that the backup's key index fits into the node's JVM heap. The heap size is read from
+ * {@code NODE_AGENT_HEAP}, in the service's environment file or else in this process's environment.
+ */
 final class NodeHeap {
     private static final String VARIABLE = "NODE_AGENT_HEAP";
     private static final long DEFAULT_BYTES = 1L << 30;
@@ -24,9 +27,9 @@ final class NodeHeap {
     private NodeHeap() {}
 
     /**
-     * Checks that the node's configured heap is large enough.
+     * Checks that the node's configured JVM heap can hold an in-memory key index of {@code indexBytes}.
      *
-     * @throws AgentException if the node could not load a key index of {@code indexBytes}
+     * @throws AgentException if the heap is too small
      */
     static void requireFits(DataFolder folder, long indexBytes) throws IOException {
         InstalledService service = InstalledService.of(folder).orElse(null);
@@ -55,7 +58,10 @@ final class NodeHeap {
                 : null;
     }
 
-    /** Parses a size as the launcher does. The launcher itself reports an invalid size. */
+    /**
+     * Parses a heap size such as {@code 2g} into bytes, as the launcher script does. Returns the default of 1 GiB for
+     * null or invalid text; the launcher script reports an invalid size when the node starts.
+     */
     private static long bytes(@Nullable String text) {
         Matcher size = SIZE.matcher(text == null ? "" : text);
         if (!size.matches()) {

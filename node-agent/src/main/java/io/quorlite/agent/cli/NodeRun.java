@@ -16,9 +16,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code run} command's implementation, independent of how its command line was parsed.
+ * The parsed arguments and the implementation of the {@code run} command. Both picocli and the lightweight
+ * {@link RunLineParser} create it.
  *
- * @param dataDirectory the directory from the command line or the environment, or null
+ * @param dataDirectory the data directory from the command line or the environment, or null if neither sets it
  */
 record NodeRun(
         @Nullable Path dataDirectory, SettingsSource settings, String initialCluster, String initialClusterToken) {
@@ -48,7 +49,7 @@ record NodeRun(
                 configuration,
                 () -> {
                     Configuration again = settings.load(folder, warnings);
-                    node(again, directory); // validates the configuration
+                    node(again, directory); // throws if the reloaded configuration is invalid
                     return again;
                 },
                 out);
@@ -59,8 +60,8 @@ record NodeRun(
     }
 
     /**
-     * Checks that the node's ports are free before the data is opened. The error suggests a remedy, and its exit code
-     * lets a supervisor retry the start.
+     * Checks that the node's ports are free, before the node opens its data. If a port is in use, the error suggests a
+     * remedy and has an exit code after which a process supervisor retries the start.
      */
     private static void requireFree(NodeSettings node) {
         for (Port port : NodeSetup.ports(node)) {

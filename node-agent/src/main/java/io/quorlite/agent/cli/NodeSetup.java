@@ -46,7 +46,8 @@ final class NodeSetup {
     }
 
     /**
-     * Chooses the name and addresses from the given settings, or else from the existing data or the host.
+     * Chooses a new node's name and addresses. Values from the command line are used first; defaults come from existing
+     * data in the directory and from the host's name and network interfaces.
      *
      * @param given the settings from the command line
      */
@@ -64,9 +65,10 @@ final class NodeSetup {
     private void chooseAddresses() throws IOException {
         String advertise = settings.get(Key.ADVERTISE_HOST);
         String host = advertise == null || advertise.isBlank() ? hostAddress() : advertise;
-        boolean forwarded = settings.containsKey(Key.LISTEN_PEER); // an explicit listen address implies port forwarding
+        // with an explicit --listen-peer, assume port forwarding and do not warn about the advertised address
+        boolean forwarded = settings.containsKey(Key.LISTEN_PEER);
         if (!host.startsWith("[") && host.chars().filter(c -> c == ':').count() == 1) {
-            PeerAddress address = PeerAddress.parse(host); // in host:port, the port is the peer port
+            PeerAddress address = PeerAddress.parse(host); // the port in --advertise host:port is the Raft peer port
             host = address.host();
             settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
         }
@@ -81,8 +83,8 @@ final class NodeSetup {
     }
 
     /**
-     * Validates the advertised address before anything is created, because peers connect to it and certificates and
-     * tokens contain it.
+     * Throws if the advertised address is neither an IP address nor a host name. This is checked before any file is
+     * created, because peers connect to the address, and certificates and join tokens contain it.
      */
     private static void requireAddress(String host) throws IOException {
         boolean name = IpLiteral.parse(host).isEmpty();
@@ -97,8 +99,8 @@ final class NodeSetup {
     }
 
     /**
-     * Returns a warning if the address is not local or does not resolve, otherwise an empty string. It may still be
-     * correct, for example behind NAT or before its DNS record exists.
+     * Returns a warning if the advertised address does not resolve or does not belong to this host, otherwise an empty
+     * string. This is not an error, because the host may be behind NAT or its DNS record may not exist yet.
      */
     private static String addressWarning(String host) throws IOException {
         String problem;
@@ -133,8 +135,8 @@ final class NodeSetup {
     }
 
     /**
-     * Returns the host to listen on. For a local IP address it is that address, so that several nodes can share a
-     * machine. For a name or a foreign address it is the wildcard.
+     * Returns the listen address for an advertised host. A local IP address is used as is, so that several nodes can
+     * share a machine. A host name or a non-local IP address gives {@code 0.0.0.0}.
      */
     private static String listenHost(String host) throws IOException {
         boolean literal = IpLiteral.parse(host).isPresent();
@@ -184,7 +186,7 @@ final class NodeSetup {
         settings.put(Key.NAME, name);
     }
 
-    /** Returns the node name in the directory's identity file, or null if there is none. */
+    /** Returns the node name that is stored in the data directory's {@code identity} file, or null if there is none. */
     private @Nullable String storedName() throws IOException {
         var identity = folder.root().resolve("identity");
         if (!Files.exists(identity)) {
@@ -198,8 +200,9 @@ final class NodeSetup {
     }
 
     /**
-     * Returns the default node name, which is the host name. Nodes on loopback addresses share a host, so they are
-     * named after the address's last octet.
+     * Returns the default node name: the machine's short host name. If the advertised {@code host} is a loopback
+     * address, several nodes may share the machine, so the name uses the last octet instead: {@code n12} for
+     * 127.0.0.12.
      */
     static String defaultName(String host) throws IOException {
         if (host.startsWith("127.")) {
@@ -240,13 +243,14 @@ final class NodeSetup {
     }
 
     /**
-     * Runs the host checks and returns their findings.
+     * Runs the preflight checks of this host, such as whether the node's ports are free, and returns their results.
      *
-     * @throws AgentException if a check rejects this host
+     * @throws AgentException if a check fails
      */
     List<Finding> checkHost() throws IOException {
         NodeSettings node = node();
-        boolean runs = new BackgroundProcess(folder).process().isPresent(); // a resumed join already holds its ports
+        // if an interrupted join has already started the node, that node occupies the ports
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
         List<Port> ports = runs ? List.of() : ports(node);
         List<Finding> findings = HostChecks.beforeStart(folder.root(), ports).run();
         List<Finding> rejected = findings.stream()

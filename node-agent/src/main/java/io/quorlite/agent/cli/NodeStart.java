@@ -15,11 +15,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a node through the service that is installed for its directory, or else as a background process. Not
- * thread-safe.
+ * Starts a node: through systemd or OpenRC if a service is installed for its data directory, otherwise as a background
+ * process. Not thread-safe.
  */
 final class NodeStart {
-    /** The interval for polling the init system. Each poll spawns a process. */
+    /**
+     * The interval for asking systemd or OpenRC whether the starting node has failed. It is long because each poll
+     * spawns a process.
+     */
     private static final long SERVICE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DataFolder folder;
@@ -35,9 +38,10 @@ final class NodeStart {
     }
 
     /**
-     * Checks that this user may start the node. Call it before anything is created or stopped.
+     * Checks that the current OS user may start the node. Call this before creating files or stopping the node.
      *
-     * @throws AgentException if the node belongs to another account and has no service that runs under that account
+     * @throws AgentException if another user owns the data directory and no service is installed to run the node as
+     *     that user
      */
     void requireOwner() throws IOException {
         if (service == null) {

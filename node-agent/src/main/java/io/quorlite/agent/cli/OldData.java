@@ -18,17 +18,23 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Handles existing data in a data directory. Such data is never deleted, and is moved aside only on request. */
+/**
+ * Detects a previous node's data in a data directory, and moves it aside for {@code join}, {@code reset} and
+ * {@code restore}. The data is never deleted, and is moved only if the user requests it.
+ */
 final class OldData {
     private OldData() {}
 
-    /** Returns whether the directory holds an interrupted join, which is resumed rather than treated as old data. */
+    /**
+     * Returns whether the data directory contains files of an interrupted {@code join}. The next {@code join} resumes
+     * from them instead of rejecting them as a previous node's data.
+     */
     static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
         return JoinTicket.read(folder).isPresent() || Files.exists(folder.pki().resolve("join.key"));
     }
 
     /**
-     * Throws if the directory already has a node's data.
+     * Throws if the data directory already contains a node, unless that node's {@code join} is unfinished.
      *
      * @param clusterId the cluster that this node is to join, or 0 if unknown
      */
@@ -55,9 +61,9 @@ final class OldData {
     }
 
     /**
-     * Checks that no node is running on the directory.
+     * Checks that no node process is using the data directory.
      *
-     * @throws AgentException if a node is running, unless it is an unfinished join and {@code reset} is false
+     * @throws AgentException if a node is running, unless that node is still joining and {@code reset} is false
      */
     static void requireStopped(DataFolder folder, boolean reset) throws IOException {
         boolean runs = new BackgroundProcess(folder).process().isPresent();
@@ -70,19 +76,28 @@ final class OldData {
         }
     }
 
-    /** Returns the directory in which a joining node is prepared while the old node's data is still in place. */
+    /**
+     * Returns the staging directory in which {@code join --reset} prepares the new node while the old node's data is
+     * still in the data directory.
+     */
     static DataFolder stagingFolder(DataFolder folder) throws IOException {
         return stagingFolder(folder, ".joining");
     }
 
-    /** Returns a directory on the same disk: a sibling with {@code suffix}, or a subdirectory if the folder cannot be renamed. */
+    /**
+     * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
+     * is a sibling whose name ends in {@code suffix}, or a subdirectory if the data directory cannot be renamed.
+     */
     static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
         Path root = folder.root();
         return new DataFolder(
                 InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
     }
 
-    /** Returns whether there is anything to move aside. A mount point counts only if it has a node's files, as it may be any disk. */
+    /**
+     * Returns whether the data directory has anything to move aside. A directory that cannot be renamed, such as a
+     * mount point, counts only if it contains a node's files, because it could be an unrelated disk.
+     */
     static boolean exists(DataFolder folder) throws IOException {
         if (!InPlaceMove.isNeeded(folder.root())) {
             return Files.exists(folder.root());
@@ -93,7 +108,10 @@ final class OldData {
                 || folder.isInitialised();
     }
 
-    /** Finishes an interrupted replacement inside a directory that cannot be renamed. */
+    /**
+     * Finishes an interrupted {@link InPlaceMove}, the file-by-file replacement of a data directory that cannot be
+     * renamed. Does nothing if there is none.
+     */
     static void finishInPlace(DataFolder folder) throws IOException {
         if (InPlaceMove.isInterrupted(folder.root())) {
             try (DirectoryLock alone = lock(folder)) {
@@ -103,8 +121,8 @@ final class OldData {
     }
 
     /**
-     * Replaces the old data directory with {@code made}, and returns the old data's new location. If the second rename
-     * fails, the old directory is restored.
+     * Moves the data directory aside, renames the staging directory {@code made} to take its path, and returns the old
+     * data's new location. If that second rename fails, the old directory is moved back.
      */
     static Path replace(DataFolder folder, DataFolder made) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
@@ -122,7 +140,10 @@ final class OldData {
         }
     }
 
-    /** Completes a {@link #replace} that was interrupted between its two renames. */
+    /**
+     * Completes a {@code join --reset} that crashed after it moved the old data directory aside, by renaming the
+     * staging directory to the data directory's path. Does nothing otherwise.
+     */
     static void finishReplacing(DataFolder folder) throws IOException {
         DataFolder made = stagingFolder(folder);
         if (Files.notExists(folder.root()) && JoinTicket.read(made).isPresent()) {
@@ -130,15 +151,18 @@ final class OldData {
         }
     }
 
-    /** Returns the shell command that moves the old data back. */
+    /**
+     * Returns the shell command with which the user can move the old data from {@code aside} back to the data
+     * directory.
+     */
     static String undoCommand(DataFolder folder, Path aside) {
         return "mv " + SuggestedCommands.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
                 + SuggestedCommands.quoted(folder.root().toString());
     }
 
     /**
-     * Moves the whole directory aside and returns its new location. Takes the directory lock, which detects any process
-     * that uses the directory, even one without a known PID.
+     * Moves the data directory to a timestamped backup location and returns that location. Takes the directory's file
+     * lock first, so the move fails if any process uses the directory, even one without a PID file.
      */
     static Path moveAside(DataFolder folder) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
@@ -164,7 +188,7 @@ final class OldData {
         return aside;
     }
 
-    /** Appends the time to {@code prefix}, and a number if that name is taken. */
+    /** Returns a path that does not exist yet: {@code prefix} followed by a timestamp and, if needed, a counter. */
     private static Path unused(Path prefix) {
         String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
         Path path = Path.of(name);
@@ -182,7 +206,7 @@ final class OldData {
         }
     }
 
-    /** Returns the cluster's short ID for messages. */
+    /** Returns the abbreviated ID of the cluster whose data is in {@code folder}, or "unknown". */
     private static String cluster(DataFolder folder) throws IOException {
         return folder.clusterId().map(StatusTable::shortId).orElse("unknown");
     }

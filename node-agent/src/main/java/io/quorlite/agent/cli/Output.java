@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** Writes machine-readable results. Each has an {@code apiVersion} and a {@code kind} field. */
+/** Writes a command's result as JSON or YAML. Every result has an {@code apiVersion} and a {@code kind} field. */
 final class Output {
     private Output() {}
 

@@ -24,9 +24,10 @@ final class OutputErrors {
     private OutputErrors() {}
 
     /**
-     * Ignores the failure if the output is a pipe or socket whose reader has closed it, as {@code head} does.
+     * Handles a failed write to standard output. Returns normally if the output is a pipe or socket, assuming that its
+     * reader has exited, as {@code head} does.
      *
-     * @throws AgentException for any other kind of output
+     * @throws AgentException if the output is anything else, such as a file on a full disk
      */
     static void requireReader() {
         if (!isPipeOrSocket(OUTPUT)) {
@@ -44,7 +45,8 @@ final class OutputErrors {
     }
 
     /**
-     * Writes one more byte to obtain the error message; the output is incomplete anyway. Returns an empty string if the
+     * Repeats a failed write to standard output with one byte, to obtain the error message that {@code PrintStream}
+     * discarded. The extra byte is harmless, because the output is already incomplete. Returns an empty string if the
      * write succeeds.
      */
     private static String probeError() {
@@ -58,7 +60,7 @@ final class OutputErrors {
 
     static AgentException refusal(String reason) {
         boolean full =
-                // no error on retry: assume that space was freed
+                // an empty reason means that the repeated write succeeded: assume that the disk was briefly full
                 reason.isEmpty() || DiskFullException.isBehind(new IOException(reason));
         return new AgentException(
                 full ? ExitCode.NO_SPACE : ExitCode.INTERNAL_ERROR,

@@ -1,12 +1,12 @@
 package io.quorlite.agent.cli;
 
-/** The output formats of commands. */
+/** The values of the {@code --output} option. */
 enum OutputForm {
     TABLE,
     WIDE,
     JSON,
     YAML,
-    /** Only the names or the single value that a script needs. */
+    /** Minimal output for scripts: only names or a single value, without headers or progress. */
     QUIET;
 
     boolean isMachine() {

@@ -31,9 +31,10 @@ final class ProgressLines {
     }
 
     /**
-     * Reports a completed step whose label differs from its name in machine-readable output.
+     * Reports a completed step as {@code ✔ label text}, or as a JSON object if the output is machine-readable.
      *
-     * @param phase the value of the {@code phase} field, on which scripts may depend
+     * @param phase the step's name in the JSON object's {@code phase} field; scripts may depend on it, unlike on
+     *     {@code label}
      */
     void done(String phase, String label, String text) {
         if (isSilent("done", phase, text)) {
@@ -101,7 +102,7 @@ final class ProgressLines {
         }
     }
 
-    /** Prints the result if the output is machine-readable. */
+    /** Prints the command's final result if the output format is JSON or YAML, and does nothing otherwise. */
     void result(String kind, Object value) {
         if (form.isMachine()) {
             Output.machine(out, form, kind, value);

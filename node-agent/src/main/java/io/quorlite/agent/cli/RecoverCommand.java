@@ -84,7 +84,10 @@ final class RecoverCommand extends GroupCommand {
         }
     }
 
-    /** Returns the warning for a replica that is known to have diverged; see {@link QuorumLoss#isKnownWrong}. */
+    /**
+     * Returns the warning that a node's data has diverged from the other members' data and has not been repaired; see
+     * {@link QuorumLoss#isKnownWrong}.
+     */
     private static String divergenceWarning(LogEnd replica) {
         return "The data of " + replica.name()
                 + " has diverged from the majority and has not been repaired yet. Prefer to recover from"
@@ -159,7 +162,8 @@ final class RecoverCommand extends GroupCommand {
                         "To proceed: node-agent recover force-single --i-accept-data-loss" + global.forThisNode());
             }
             if (folder.isInitialised()) {
-                new NodeStart(folder).requireOwner(); // check before changing anything
+                // check first, so that nothing is changed if this user cannot start the node afterwards
+                new NodeStart(folder).requireOwner();
             }
             recover(folder, own, position, progress);
             return ExitCode.OK;
@@ -177,8 +181,8 @@ final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Refuses the recovery if another member is running. That member may still have a quorum or a longer log, and
-         * both can be checked rather than guessed.
+         * Refuses the recovery if another member of the old cluster is running. That member may be part of a working
+         * quorum, or may have a longer Raft log; the operator must stop it and compare the logs first.
          */
         private void requireOthersStopped(DataFolder folder, LogPosition position, ProgressLines progress) {
             for (Member member : position.members()) {
@@ -225,8 +229,8 @@ final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Refuses the recovery unless the member is really down. A member that rejects this node, for example for an
-         * expired certificate, is still running.
+         * Refuses the recovery if a member whose status request failed may still be running: it responded with an
+         * error, for example about an expired certificate, or its Raft port accepts connections.
          */
         private static void requireDown(Member member, AgentException answer) {
             if (answer.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
@@ -252,8 +256,9 @@ final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Returns a note on log entries that are not known to be committed. After a crash, a member's stored commit
-         * index lags behind the real one.
+         * Returns a message for the operator about Raft log entries that are not known to be committed, or an empty
+         * string if there are none. Such entries are normal after a crash, because the stored commit index lags behind
+         * the real one.
          */
         private static String uncommittedNote(LogEnd own) {
             if (own.committedIndex() >= own.lastIndex()) {
@@ -294,8 +299,8 @@ final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Returns the instructions for retiring the old members. They are printed before the node is started, because a
-         * split brain is possible even if the start fails.
+         * Returns the instructions for stopping and resetting the old cluster's other members. The caller prints them
+         * before starting the recovered node, because those members could cause a split brain even if that start fails.
          */
         private static String retirementInstructions(List<Member> leftBehind) {
             if (leftBehind.isEmpty()) {
@@ -317,8 +322,8 @@ final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Moves the certificates aside, because they name the old cluster. The CA is kept and issues new ones at the
-         * next start.
+         * Moves the node's certificates aside, because they contain the old cluster's ID. The CA is kept and issues new
+         * certificates at the node's next start.
          */
         private static void retireCertificates(DataFolder folder, ProgressLines progress) throws IOException {
             if (!Files.isDirectory(folder.pki())) {

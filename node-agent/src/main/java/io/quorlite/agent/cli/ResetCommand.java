@@ -61,7 +61,10 @@ final class ResetCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    /** Refuses to reset a member of a larger cluster, because the other members would still count on it. */
+    /**
+     * Throws if the running node's cluster has other members, or if that cannot be checked. A reset does not remove the
+     * node from the membership, so the cluster would be left with a dead member.
+     */
     private void requireSingleNode() {
         ClusterStatus cluster;
         try {

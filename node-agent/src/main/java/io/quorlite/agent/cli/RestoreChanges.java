@@ -11,7 +11,11 @@ final class RestoreChanges {
 
     private RestoreChanges() {}
 
-    /** Returns one sentence for each effect on a running cluster, which keeps the parts that the backup does not have. */
+    /**
+     * Returns sentences that tell the operator how restoring a backup into a running cluster changes authentication,
+     * users, roles and SQL databases. If the backup has no authentication data or no SQL databases, the cluster keeps
+     * its own.
+     */
     static List<String> ofRunning(StoreContents current, StoreContents backup) {
         List<String> changes = new ArrayList<>();
         if (backup.authRecorded()) {
@@ -27,7 +31,10 @@ final class RestoreChanges {
         return changes;
     }
 
-    /** Returns one sentence for each effect on a stopped node, whose data is replaced completely. */
+    /**
+     * Returns sentences that tell the operator how restoring a backup on a stopped node changes authentication, users,
+     * roles and SQL databases. Such a restore replaces all of the node's data.
+     */
     static List<String> ofStopped(StoreContents current, StoreContents backup) {
         List<String> changes = new ArrayList<>();
         addAuth(current, backup, changes);
@@ -75,7 +82,10 @@ final class RestoreChanges {
         }
     }
 
-    /** Joins the first names, and counts the rest. Control characters are replaced, because clients choose the names of users. */
+    /**
+     * Formats names as a comma-separated list of at most 20, followed by "and N more". Control characters are replaced
+     * by {@code ?}, because names such as user names are untrusted input.
+     */
     static String names(List<String> names) {
         int shown = Math.min(names.size(), NAMES_SHOWN_MAX);
         return String.join(", ", names.subList(0, shown)).replaceAll("\\p{Cntrl}", "?")

@@ -53,7 +53,7 @@ final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @Parameters(paramLabel = "FILE", description = "The backup file, from 'backup create' or 'etcdctl snapshot save'.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     Path file;
 
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
@@ -103,7 +103,7 @@ final class RestoreCommand extends AgentCommand {
     final ConfigOptions options = new ConfigOptions();
 
     /** The backup, decrypted if necessary. */
-    @SuppressWarnings("NullAway.Init") // execute sets it first
+    @SuppressWarnings("NullAway.Init") // set by execute() before any use
     private DecryptedFile decrypted;
 
     @Override
@@ -131,7 +131,8 @@ final class RestoreCommand extends AgentCommand {
             return restoreRunning(folder);
         }
         if (!dryRun) {
-            RestoredFolder.finishReplacing(folder); // the directory's settings are needed below
+            // finish an interrupted restore first, because the code below reads the node's configuration
+            RestoredFolder.finishReplacing(folder);
         }
         VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file()) : null;
         BackupFacts facts;
@@ -173,7 +174,8 @@ final class RestoreCommand extends AgentCommand {
     }
 
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
-        var unused = given(folder); // rejects setting options: a running node keeps its own
+        // throws if options such as --name were given: a restore cannot change a node's settings
+        var unused = given(folder);
         return new ClusterRestore(this, file, decrypted.file())
                 .run(
                         dryRun,
@@ -190,7 +192,10 @@ final class RestoreCommand extends AgentCommand {
         }
     }
 
-    /** Returns empty contents if the node has no data, or if its data cannot be read. */
+    /**
+     * Reads the users, roles and SQL database names of the stopped node's data, which the restore will replace. The
+     * result is empty if the node has no data or its data cannot be read.
+     */
     private static StoreContents oldContents(DataFolder folder) {
         if (!folder.hasData()) {
             return StoreContents.of(List.of());
@@ -215,7 +220,10 @@ final class RestoreCommand extends AgentCommand {
         return given;
     }
 
-    /** Returns the revision of the existing data, or 0 if there is none or it is unreadable. */
+    /**
+     * Returns the revision of the stopped node's data, which the restore will replace, or 0 if the node has no data or
+     * its data cannot be read.
+     */
     private static long oldRevision(DataFolder folder) {
         if (!folder.hasData()) {
             return 0;
@@ -228,8 +236,8 @@ final class RestoreCommand extends AgentCommand {
     }
 
     /**
-     * Returns the other members of the old cluster. Falls back to the node's {@code peers} file if the data is
-     * unreadable, which may be the reason for the restore.
+     * Returns the other members of the cluster to which the stopped node belonged before the restore. If the node's
+     * data is unreadable, which may be the reason for the restore, they are read from its {@code peers} file.
      */
     private static List<Member> others(DataFolder folder) {
         if (!folder.hasData()) {
@@ -246,8 +254,8 @@ final class RestoreCommand extends AgentCommand {
     }
 
     /**
-     * Refuses the restore if another old member is running, because two clusters would then accept writes for the same
-     * keys.
+     * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
+     * cluster would then both accept writes.
      */
     private void requireStopped(List<Member> others) {
         for (Member other : others) {
@@ -268,7 +276,8 @@ final class RestoreCommand extends AgentCommand {
         try {
             Path aside = restored.make(settings -> {
                 backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), seen, bump()));
-                decrypted.close(); // it may be inside the directory that is about to be moved aside
+                // delete the decrypted backup now: it may be inside the directory that is about to be moved aside
+                decrypted.close();
             });
             progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
             return aside;

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the data directory of a restored node. If a directory exists, the new one is built next to it and replaces it
- * only when complete. The old one is then kept aside.
+ * Builds a node's data directory from a backup. If a node already exists, the new data is built in a staging directory,
+ * which replaces the data directory only when complete. The old data is moved aside, not deleted.
  */
 final class RestoredFolder {
-    /** A callback that creates the data in the new directory. */
+    /** A callback that restores the backup into the data directory that {@code settings} names. */
     interface Data {
         void make(NodeSettings settings) throws IOException;
     }
@@ -38,9 +38,10 @@ final class RestoredFolder {
     }
 
     /**
-     * Plans the restore of a directory.
+     * Prepares the restore of the data directory {@code folder}. If the directory has no configuration yet, this
+     * chooses the node's name and addresses and runs the preflight checks.
      *
-     * @param given the settings for a node that has no configuration yet
+     * @param given the command-line settings, used only if the node has no configuration yet
      */
     static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
@@ -59,8 +60,8 @@ final class RestoredFolder {
     }
 
     /**
-     * Completes a restore that was interrupted after the old directory was moved aside. Otherwise the host's service
-     * would start with an empty store.
+     * Completes a restore that crashed after it moved the old data directory aside, by renaming the staging directory
+     * to the data directory's path. Without this step, the node would start with an empty store.
      */
     static void finishReplacing(DataFolder folder) throws IOException {
         OldData.finishInPlace(folder);
@@ -89,14 +90,15 @@ final class RestoredFolder {
     }
 
     /**
-     * Builds the new directory and puts it in place. On failure the previous state is kept.
+     * Builds the restored data directory and, if a node already exists, replaces that node's directory with it. On
+     * failure the previous data is kept.
      *
-     * @return the old data's new location, or null if there was none
+     * @return the old data's new location, or null if there was no old data
      */
     @Nullable Path make(Data data) throws IOException {
         NodeSettings settings = settings();
         if (replacesData()) {
-            delete(made.root(), List.of()); // leftovers of an interrupted attempt
+            delete(made.root(), List.of()); // delete files that an interrupted restore left in the staging directory
         }
         boolean existed = Files.exists(made.root());
         List<Path> before = entries(made.root());
@@ -117,7 +119,8 @@ final class RestoredFolder {
             done = true;
             return aside;
         } finally {
-            if (!done && !InPlaceMove.isInterrupted(folder.root())) { // an interrupted move still needs the new data
+            if (!done && !InPlaceMove.isInterrupted(folder.root())) {
+                // keep the staging directory if the next command needs it to finish an interrupted move
                 delete(made.root(), before);
                 if (!existed) {
                     Files.deleteIfExists(made.root());
@@ -138,7 +141,8 @@ final class RestoredFolder {
     }
 
     /**
-     * Gives the new files the old directory's owner and group, because root may be restoring a service account's node.
+     * Gives the restored files the owner and group of the old data directory, because root may be restoring a node that
+     * runs as a service account.
      */
     private void copyOwnership() throws IOException {
         PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);

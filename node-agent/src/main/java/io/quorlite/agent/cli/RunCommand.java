@@ -39,7 +39,10 @@ final class RunCommand extends AgentCommand {
                     "Distinguishes clusters that have the same member names and addresses (default: ${DEFAULT-VALUE}).")
     String initialClusterToken = "";
 
-    /** Returns false: lost output must not turn a clean stop into a failure, which a supervisor would restart. */
+    /**
+     * Returns false, so that a failed write to standard output does not change the exit code. Otherwise a process
+     * supervisor would treat a clean stop as a failure and restart the node.
+     */
     @Override
     boolean needsOutput() {
         return false;

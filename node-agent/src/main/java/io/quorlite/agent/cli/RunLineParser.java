@@ -27,7 +27,8 @@ public final class RunLineParser {
     private static final String INITIAL_CLUSTER_TOKEN = "--initial-cluster-token";
 
     /**
-     * The global options that can be set in the environment and affect a node's output. If any is set, picocli is used.
+     * The global CLI options that this parser does not support. If the environment sets any of them through a
+     * {@code NODE_AGENT_*} variable, picocli parses the command line instead.
      */
     private static final List<String> GLOBAL_OPTIONS = List.of(
             "--endpoint", "--cacert", "--cert", "--key", "--output", "--timeout", "--no-color", "--verbose", "--yes");
@@ -53,7 +54,10 @@ public final class RunLineParser {
         }
     }
 
-    /** Parses the command line, or returns null if it needs picocli. */
+    /**
+     * Parses a {@code run} command line. Returns null if it is another command, is invalid, or uses features that only
+     * picocli supports.
+     */
     static @Nullable NodeRun read(Map<String, String> environment, String... arguments) {
         if (arguments.length == 0
                 || !arguments[0].equals("run")

@@ -10,16 +10,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration sources that a command line specifies.
+ * The sources of a node's configuration that a command line specifies: a configuration file and individual options.
  *
  * @param config the {@code --config} file, or null for the default
- * @param given the settings on the command line itself; environment variables are read later by {@code Configuration}
+ * @param given the settings given as options; environment variables are read later by {@code Configuration}
  */
 record SettingsSource(@Nullable Path config, Map<Key, String> given) {
     /**
-     * Loads the configuration.
+     * Loads the node's configuration from the command-line options, the environment and the configuration files.
      *
-     * @param warnings the destination of warnings, or null to suppress them
+     * @param warnings receives a warning if the {@code --config} file does not exist; null to suppress it
      */
     Configuration load(DataFolder folder, @Nullable PrintWriter warnings) {
         if (config != null && warnings != null && Files.notExists(config)) {
@@ -30,8 +30,8 @@ record SettingsSource(@Nullable Path config, Map<Key, String> given) {
     }
 
     /**
-     * Returns {@code named} if it is not null, or else the data directory in the {@code --config} file, or else
-     * {@code otherwise}.
+     * Returns the data directory to use: {@code named} (the value of {@code --data-dir}) if it is not null, or else the
+     * directory set in the {@code --config} file, or else {@code otherwise}.
      */
     Path dataDirectory(@Nullable Path named, Path otherwise) {
         if (named != null) {

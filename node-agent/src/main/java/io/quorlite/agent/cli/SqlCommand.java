@@ -131,8 +131,8 @@ final class SqlCommand extends AgentCommand {
     }
 
     /**
-     * Returns the chosen database's name, or null if there is none. The command line takes precedence over the
-     * environment.
+     * Returns the name of the SQL database to open, from the positional argument or {@code --database}, or null if
+     * there is none. A name or {@code --kv} on the command line overrides {@code NODE_AGENT_DATABASE}.
      */
     private @Nullable String chosen() {
         boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--database");
@@ -144,8 +144,8 @@ final class SqlCommand extends AgentCommand {
     }
 
     /**
-     * Returns the arguments that open a database in a suggested command. A name that equals a subcommand needs
-     * {@code --database}.
+     * Returns the arguments of {@code node-agent sql} that open the database {@code name}, for use in a hint. They
+     * include {@code --database} if the name is also a subcommand, such as "list".
      */
     static String openArguments(AgentCommand command, String name) {
         CommandSpec own = command.spec;
@@ -185,7 +185,10 @@ final class SqlCommand extends AgentCommand {
         }
     }
 
-    /** Returns the path of the history file, following the XDG base directory specification. */
+    /**
+     * Returns the file that stores the SQL shell's command history, under {@code XDG_STATE_HOME} or else
+     * {@code ~/.local/state}.
+     */
     static Path historyFile(Map<String, String> environment) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         Path directory = state.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(state);

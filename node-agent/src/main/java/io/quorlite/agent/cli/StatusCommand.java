@@ -21,14 +21,17 @@ final class StatusCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final long WAIT_POLL_MILLIS = 100;
     private static final long WATCH_MILLIS = 2_000;
-    /** How long to wait for a leader election. It allows for several rounds, because votes may split. */
+    /**
+     * The longest time that {@code status} waits for a leader election to finish. It allows for several election
+     * rounds, because votes may split.
+     */
     private static final Duration ELECTION = Duration.ofSeconds(5);
 
-    /** What {@code --wait} waits for. */
+    /** The conditions that {@code status --wait} can wait for. */
     enum Wait {
-        /** This node serves requests. */
+        /** Wait until the queried node serves requests. */
         READY,
-        /** The cluster tolerates a failure and is not degraded. */
+        /** Wait until the cluster is highly available: it tolerates the failure of a node and is not degraded. */
         HA
     }
 
@@ -74,8 +77,8 @@ final class StatusCommand extends AgentCommand {
     }
 
     /**
-     * Fetches the status, waiting briefly if an election is in progress, because the status is more informative
-     * afterwards.
+     * Fetches the cluster status. If a leader election is in progress, polls for a few seconds until it ends, so that a
+     * momentary election is not reported as a cluster without a leader.
      */
     private ClusterStatus settled(AdminClient client) throws InterruptedException {
         Duration given = timeout(ELECTION);

@@ -43,7 +43,10 @@ final class StatusTable {
         return text.toString();
     }
 
-    /** Renders the summary on one line if it fits, otherwise on two. */
+    /**
+     * Renders the summary above the member table: cluster ID, high availability, revision, database size, last backup
+     * and alarms. It takes one line if it fits, otherwise two.
+     */
     private static String headline(ClusterStatus status, Colours colours) {
         String first = "CLUSTER " + shortId(status.clusterId()) + "   ";
         String second = "revision " + status.revision() + "   db " + Sizes.format(status.dbSizeBytes()) + " of "
@@ -63,8 +66,8 @@ final class StatusTable {
     }
 
     /**
-     * Returns the age of the last backup, or an empty string if there is none. A new cluster makes its first backup
-     * only after a few minutes.
+     * Returns the text "last backup N ago" for the status summary, or an empty string if there is no backup. That is
+     * normal for a new cluster, whose first scheduled backup runs after a few minutes.
      */
     private static String lastBackup(@Nullable BackupStatus backup) {
         String age = backup == null ? null : backup.age();
@@ -79,7 +82,9 @@ final class StatusTable {
         return colours.yellow("HA no") + " (" + whyNotHighlyAvailable(status) + ")";
     }
 
-    /** Explains why the cluster is not highly available. Two voters, for example, tolerate no failure. */
+    /**
+     * Returns a phrase that explains why the cluster is not highly available, such as "2 voters tolerate 0 failures".
+     */
     static String whyNotHighlyAvailable(ClusterStatus status) {
         ClusterStatus.Quorum quorum = status.quorum();
         int voters = quorum.voters();
@@ -170,8 +175,8 @@ final class StatusTable {
     }
 
     /**
-     * Renders the table of SQL databases. If there are many, lists only the unhealthy ones and a total. If there is a
-     * quota, the total includes it.
+     * Renders the table of SQL databases. With more than ten databases and without {@code wide}, it lists only the
+     * unhealthy ones and a total row. If an SQL storage quota is set, the total row always appears and shows the quota.
      */
     private static String databases(
             @Nullable List<DatabaseSummary> databases, @Nullable SqlQuotaUsage room, boolean wide) {

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the user's {@code --data-dir} or {@code --endpoint} to each command that a message suggests, so that the
- * suggestion does not address another node. Commands that {@link Suggestion} marks for another host are left
- * unchanged. Does no I/O.
+ * Adds the user's {@code --data-dir} or {@code --endpoint} to each {@code node-agent} command that an error or hint
+ * suggests, so that the pasted command addresses the same node. Commands that {@link Suggestion} marks as meant for
+ * another host are left unchanged. Does no I/O.
  */
 final class SuggestedCommands {
     private static final Pattern COMMAND =
@@ -47,10 +47,11 @@ final class SuggestedCommands {
     private SuggestedCommands() {}
 
     /**
-     * Returns {@code text} with the node's options added to its suggested commands.
+     * Returns {@code text} with the user's {@code --data-dir} or {@code --endpoint} added to each {@code node-agent}
+     * command that it suggests.
      *
-     * @param newcomer whether this host is joining and has no node yet; commands that query a node then refer to other
-     *     hosts and are left unchanged
+     * @param newcomer whether the message comes from {@code join}; this host then has no node yet, so suggested
+     *     commands that query a node are meant for other hosts and are left unchanged
      */
     static String withNodeOptions(String text, GlobalOptions options, boolean newcomer) {
         if ((options.dataDirectory == null && options.endpoint == null) || !text.contains("node-agent ")) {
@@ -72,7 +73,10 @@ final class SuggestedCommands {
         return command.appendTail(named).toString();
     }
 
-    /** Returns the options that select the node as the user gave them, including the endpoint's TLS options. */
+    /**
+     * Returns the user's {@code --endpoint}, TLS and {@code --data-dir} options as text to append to a suggested
+     * command. If {@code local} is set, the command works only on this host and gets only {@code --data-dir}.
+     */
     private static String options(GlobalOptions options, boolean local) {
         StringBuilder text = new StringBuilder();
         if (!local && options.endpoint != null) {

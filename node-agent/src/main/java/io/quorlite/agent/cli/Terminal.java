@@ -3,29 +3,30 @@ package io.quorlite.agent.cli;
 import java.nio.charset.Charset;
 import java.util.Locale;
 
-/** The capabilities of the terminal. */
+/** Detects whether the command runs in an interactive terminal, and which symbols that terminal can display. */
 final class Terminal {
     private Terminal() {}
 
     /**
-     * Returns whether input and output are an interactive terminal. The launcher ensures that {@code System.console()}
-     * is null otherwise, even on JDK 22 to 24.
+     * Returns whether standard input and output are an interactive terminal. Relies on {@code System.console()} being
+     * null otherwise, which the launcher script ensures on JDK 22 to 24 too.
      */
     static boolean isInteractive() {
         return System.console() != null && !"dumb".equals(System.getenv("TERM"));
     }
 
     /**
-     * Returns whether standard output is a terminal, even if input is redirected. The launcher reports this in a system
-     * property.
+     * Returns whether standard output is a terminal, even if input is redirected. The JVM cannot detect that case, so
+     * the launcher script reports it in the system property {@code node.agent.terminal}.
      */
     static boolean isOutputTerminal() {
         return System.console() != null || "true".equals(System.getProperty("node.agent.terminal"));
     }
 
     /**
-     * Returns whether the terminal can display non-ASCII symbols. If the launcher has overridden the locale, it
-     * disables them with a system property.
+     * Returns whether the terminal can display non-ASCII symbols such as check marks. The JVM's output encoding
+     * decides, unless the launcher script has replaced the user's locale and therefore set
+     * {@code node.agent.symbols=false}.
      */
     static boolean hasSymbols() {
         if ("false".equals(System.getProperty("node.agent.symbols"))) {

@@ -9,7 +9,10 @@ import java.util.List;
  */
 final class TextTable {
     static final int WIDTH = 80;
-    /** The narrowest last column that is still wrapped. A narrower one is easier to read if it overflows. */
+    /**
+     * The minimum width, in characters, to which the last column is wrapped. If less space is left, the text overflows
+     * the line instead, which is easier to read.
+     */
     private static final int LAST_WIDTH_MIN = 20;
 
     private final List<String[]> rows = new ArrayList<>();
@@ -46,7 +49,7 @@ final class TextTable {
         return text.toString();
     }
 
-    /** Wraps a cell at spaces. */
+    /** Splits a table cell's text at spaces into lines of at most {@code width} characters, as far as possible. */
     private static List<String> parts(String cell, int width) {
         List<String> parts = new ArrayList<>();
         String rest = cell;

@@ -98,7 +98,7 @@ final class TokenCommands {
             subcommands = {ListTokens.class, Inspect.class, Revoke.class})
     static final class Token extends GroupCommand {}
 
-    /** A token as the admin API lists it. */
+    /** A join token as the admin API lists it, without its secret. */
     record Shown(
             String id,
             String role,

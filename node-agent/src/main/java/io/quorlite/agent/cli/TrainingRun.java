@@ -26,20 +26,23 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, a cluster's first
- * member, and a joining member, so that the JVM records the classes that they load. The launcher runs it once per
- * build, after which nodes and commands start in about half the time. The nodes stop when the JVM exits. Not
- * thread-safe.
+ * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a two-node
+ * cluster, so that the JVM records the classes that they load. The launcher script runs it once per build; nodes and
+ * commands then start in about half the time. The nodes stop when the JVM exits. Not thread-safe.
  *
- * <p>The archive stores classes roughly in load order, and only the pages that a process touches become resident. A
- * node therefore runs first, so that its classes are not interleaved with others.
+ * <p>The archive stores classes roughly in load order, and only the pages that a process touches use memory. The
+ * standalone node therefore runs first, so that the classes that a node needs are not interleaved with those of CLI
+ * commands.
  */
 final class TrainingRun {
     private static final String HOST = "127.0.0.1";
     private static final int STEP_SECONDS = 60;
     private static final long POLL_MILLIS = 20;
 
-    /** The idle time in which a new node's background tasks get to run. */
+    /**
+     * How long the standalone node is left idle after its start, so that its background tasks run and their classes are
+     * recorded.
+     */
     private static final long IDLE_MILLIS = 2_000;
 
     private final Path directory;
@@ -50,9 +53,9 @@ final class TrainingRun {
      * Creates the training run.
      *
      * @param directory the directory for the nodes' data; its path must be short, because it holds Unix sockets
-     * @param nodesAlone whether commands and clients run in separate processes, so that only the nodes' classes are
-     *     recorded
-     * @param err receives errors, which only make the archive less complete
+     * @param nodesAlone whether CLI commands and clients run in separate processes, so that this JVM records only the
+     *     nodes' classes
+     * @param err receives error messages; a failed step only leaves some classes out of the CDS archive
      */
     TrainingRun(Path directory, boolean nodesAlone, PrintWriter err) {
         this.directory = directory;
@@ -61,10 +64,11 @@ final class TrainingRun {
     }
 
     /**
-     * Runs the nodes in this JVM.
+     * Runs a standalone node and a two-node cluster in this JVM, so that the JVM records their classes.
      *
-     * @param rounds the rounds of typical calls to each node, for a JVM that also records compilation data
-     * @return false if a part failed; the other parts run regardless
+     * @param rounds how often a workload of typical etcd calls is repeated against each node, so that the JVM can also
+     *     record method profiles; 0 for no workload
+     * @return false if any step failed; later steps run regardless
      */
     boolean run(int rounds) throws InterruptedException {
         return attempt(() -> standaloneNode(rounds))
@@ -72,7 +76,10 @@ final class TrainingRun {
                 & attempt(() -> cluster(rounds));
     }
 
-    /** Runs only the commands in this JVM, and the nodes in separate processes. Returns false if a part failed. */
+    /**
+     * Runs CLI commands in this JVM against nodes in separate processes, so that the JVM records only the classes of
+     * the commands. Returns false if any step failed.
+     */
     boolean runCommands() throws InterruptedException {
         return attempt(this::commandsWithoutNode) & attempt(this::clusterOfProcesses);
     }
@@ -93,7 +100,10 @@ final class TrainingRun {
         }
     }
 
-    /** Loads the classes that commands share, by querying a nonexistent node and printing tables. */
+    /**
+     * Runs a few CLI commands that need no running node, with their output discarded, to load the classes that all
+     * commands share.
+     */
     private void commandsWithoutNode() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
         for (String line :
@@ -136,7 +146,10 @@ final class TrainingRun {
         return node;
     }
 
-    /** Runs a node as the launcher does, without picocli. */
+    /**
+     * Runs a node on the calling thread. Like a real {@code node-agent run}, it uses {@link RunLineParser} instead of
+     * picocli.
+     */
     private void run(Host host) {
         NodeRun line = RunLineParser.read(Map.of(), host.line("run"));
         if (line == null) {
@@ -183,7 +196,7 @@ final class TrainingRun {
         Host newcomer = new Host("newcomer");
         succeed(newcomer.line("join", token, "--no-start"));
         begin(newcomer);
-        succeed(newcomer.line("join", token)); // finds the node running and waits for its role
+        succeed(newcomer.line("join", token)); // this second join finds the node running and waits until it has a role
         for (Host member : List.of(first, newcomer)) {
             call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
         }
@@ -262,7 +275,10 @@ final class TrainingRun {
         return CommandLines.execute(Map.of(), parser -> parser.setOut(out).setErr(err), words);
     }
 
-    /** The data directory and ports of one node. They are passed as options, which override the environment. */
+    /**
+     * The data directory and free loopback ports of one node in the training run. They are passed as command-line
+     * options, so that the user's environment variables cannot override them.
+     */
     private final class Host {
         private final Map<Key, String> settings = new EnumMap<>(Key.class);
         private final int clientPort = freePort();

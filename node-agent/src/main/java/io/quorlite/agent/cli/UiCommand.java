@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ui}: serves the status page locally, because a browser has no certificate for the admin port. */
+/**
+ * {@code ui}: serves the cluster's status page on a loopback port and proxies its requests to the node's admin API. A
+ * browser cannot use the admin port directly, because it has no client certificate.
+ */
 @Command(
         name = "ui",
         description = "Serves the cluster's status page on a loopback port and prints its URL. Runs until Ctrl-C.",

@@ -62,7 +62,7 @@ final class UpgradeCheckCommand extends AgentCommand {
                 former.put(shown.key(), shown.value());
             }
         }
-        // Loading also rejects settings that this version cannot use.
+        // Loading the configuration also throws if it has settings that this binary's version does not support.
         Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
         Map<String, String> now = new TreeMap<>();
         for (Key key : Key.values()) {

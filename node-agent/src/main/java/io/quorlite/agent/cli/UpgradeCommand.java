@@ -96,7 +96,10 @@ final class UpgradeCommand extends AgentCommand {
                 : SuggestedCommands.withNodeOptions(standing.text() + " " + suggestion(standing), global, false);
     }
 
-    /** Returns the next command. {@code upgrade run} is meant for the nodes that are not upgraded yet. */
+    /**
+     * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If that is
+     * {@code upgrade run}, it is marked as meant for the nodes that still run the old version.
+     */
     private static String suggestion(UpgradeStatus standing) {
         return standing.next().equals("upgrade run")
                 ? Suggestion.on("each of them", standing.next())
@@ -117,7 +120,10 @@ final class UpgradeCommand extends AgentCommand {
         return member.version() == null ? "?" : member.version();
     }
 
-    /** The base class of the commands that switch the local node to another binary. */
+    /**
+     * The base class of {@code upgrade run} and {@code upgrade rollback}, which restart the local node with another
+     * binary.
+     */
     abstract static class BinarySwitchCommand extends AgentCommand {
         private static final Duration START_MAX = Duration.ofMinutes(5);
         private static final Duration TURN_MAX = Duration.ofMinutes(30);
@@ -158,7 +164,10 @@ final class UpgradeCommand extends AgentCommand {
             return ExitCode.OK;
         }
 
-        /** Shows the members' versions on a best-effort basis, because the local change has already succeeded. */
+        /**
+         * Prints every member's version and the next upgrade step. A failure to fetch them does not fail the command,
+         * because the local node's upgrade or rollback has already succeeded.
+         */
         private void showCluster(NodeUpgrade.Done done) {
             try {
                 ClusterStatus status = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);

@@ -21,7 +21,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * may follow a suggestion without knowing what it does.
  */
 final class UsageErrors implements CommandLine.IParameterExceptionHandler {
-    /** The non-destructive commands. Only these are suggested. */
+    /**
+     * The commands that may appear in a "Did you mean" hint for a mistyped command. Destructive commands are left out.
+     */
     private static final Set<String> HARMLESS = Set.of(
             "init",
             "add-node",
@@ -61,7 +63,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             "sql",
             "docs");
 
-    /** Command names from other tools, with their equivalents here. */
+    /** Maps command names that users know from other tools to the {@code node-agent} command to suggest instead. */
     private static final Map<String, String> FOREIGN_NAMES = Map.ofEntries(
             Map.entry("nodes", "members"),
             Map.entry("node", "members"),
@@ -131,8 +133,8 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
     }
 
     /**
-     * Returns whether the raw arguments request JSON or YAML output. Parsing may have failed before it reached that
-     * option.
+     * Returns whether the unparsed arguments request JSON or YAML output. They are searched as text, because picocli
+     * may have failed before it parsed {@code --output}.
      */
     private static boolean asksForJson(String[] arguments) {
         String line = " " + String.join(" ", arguments).toLowerCase(Locale.ROOT) + " ";

@@ -21,7 +21,7 @@ record VerifiedFile(
         long revision, String content, List<String> databases, long bytes, String sha256, Map<String, Object> fields) {
 
     /**
-     * Verifies a file.
+     * Reads and verifies a whole backup or etcd snapshot, and returns its description.
      *
      * @throws AgentException if the file is corrupt, or is neither a backup nor an etcd snapshot
      */
@@ -62,9 +62,10 @@ record VerifiedFile(
     }
 
     /**
-     * Returns the fields for machine-readable output.
+     * Returns the backup's description as fields for JSON or YAML output.
      *
-     * @param named the path to report, which may be the file's future location
+     * @param named the path to report as the backup's location; it may differ from the verified file if that is a
+     *     temporary copy
      */
     Map<String, Object> fields(Path named) {
         Map<String, Object> all = new LinkedHashMap<>(fields);

@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code warm-up}: a hidden command with which the launcher performs the training run for the JVM's CDS archive or AOT
- * cache.
+ * {@code warm-up}: a hidden command that the launcher script calls to build the JVM's CDS archive or AOT cache. It runs
+ * a short sample workload, so that the JVM records the classes that are used.
  */
 @Command(
         name = "warm-up",

@@ -13,10 +13,11 @@ import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials of an etcd client: PEM files with the trusted CA, the client certificate and its key, and an optional
- * login.
+ * The credentials with which {@code import} and {@code export} connect to an etcd endpoint: PEM files with the trusted
+ * CA, the client certificate and its key, and an optional user and password.
  *
- * @param option the prefix of the command-line options that name the files, for error messages
+ * @param option the prefix of the command-line options that name the files, such as {@code --source-}, for error
+ *     messages
  * @param certificate null if the client has no certificate; {@code key} is then null too
  * @param login null if the client does not log in as a user
  */

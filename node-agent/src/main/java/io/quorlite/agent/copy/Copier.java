@@ -104,8 +104,8 @@ public final class Copier {
     }
 
     /**
-     * Reads both stores again and compares them. Keys that changed at the source after the copy are reported separately
-     * from mismatches, because repeating the copy transfers them.
+     * Reads source and target again and compares them key by key. Keys that changed at the source after they were
+     * copied are reported separately from other mismatches, because repeating the copy transfers them.
      */
     public KeyComparison compare(LongConsumer progress) {
         try (EntryCursor wanted = new FilteredEntries(source.entries());
@@ -147,34 +147,40 @@ public final class Copier {
         }
     }
 
-    /** Returns the target's state as {@link #compare} found it; null before that, or if other clients had written to the target. */
+    /**
+     * Returns the target's revision and key digest as of {@link #compare}, with which a later copy can check that the
+     * target is unchanged. Returns null before {@code compare} has run, or if it found a mismatch or another client's
+     * write in the target.
+     */
     public @Nullable CopyReceipt receipt() {
         return receipt;
     }
 
     /**
-     * Returns whether the key's lease, if any, has at least the source's TTL in the target. The TTL may be longer,
-     * because a target may enforce a minimum.
+     * Returns whether the key has no lease, or its lease's granted TTL in the target is at least that in the source. It
+     * may be longer, because the target may enforce a minimum TTL.
      */
     private boolean hasSufficientTtl(Entry entry) {
         return !entry.isLeased() || target.ttlSeconds(entry.lease()) >= source.ttlSeconds(entry.lease());
     }
 
     /**
-     * Returns whether the entries differ because the key's lease has expired in the source ({@code here}) or the target
-     * ({@code there}).
+     * Returns whether a key's source entry ({@code here}) and target entry ({@code there}) differ because its lease has
+     * expired in one of the two stores. An entry is null if that store lacks the key.
      */
     private boolean hasExpired(@Nullable Entry here, @Nullable Entry there) {
         if (here == null) {
             Entry copied = Objects.requireNonNull(there);
             return copied.isLeased() && source.mayHaveExpired(copied.lease());
         }
-        // If the key was written after the copy, its lease did not expire in the target: it was never granted there.
+        // The target also reports a lease as expired if it was never granted there. That happens for keys written to
+        // the source after the copy, so exclude those.
         return here.isLeased() && here.revision() <= copiedRevision && target.hasExpired(here.lease());
     }
 
     /**
-     * Finishes a complete copy, after which the target is ready for normal use.
+     * Deletes the key that marks the target as holding an unfinished copy, after which the target is ready for normal
+     * use.
      *
      * @return the target's revision
      */

@@ -12,20 +12,28 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state in which a finished copy left its target. The same command may copy again as long as the target is in that state.
+ * A fingerprint of the target's keys at the end of an import or export, saved to a file. If the target still matches
+ * it, the same command may run again and copy only the source's later changes, although the target is not empty.
  *
- * @param revision the target's revision when it was compared
- * @param digest SHA-256 over the names and revisions of the target's keys without a lease; leased keys may expire meanwhile
+ * @param revision the target's revision when it was compared with the source
+ * @param digest SHA-256 over the names and revisions of the target's keys; keys with a lease are excluded, because they
+ *     may expire
  */
 public record CopyReceipt(long revision, String digest) {
-    /** Returns the file in {@code directory} for the copy that {@code description} identifies. */
+    /**
+     * Returns the path of the file in {@code directory} that stores the {@code CopyReceipt} of one import or export.
+     * Its name is a hash of {@code description}, which identifies the source, target and key prefix.
+     */
     public static Path file(Path directory, String description) {
         Digest name = new Digest();
         name.sha256.update(description.getBytes(StandardCharsets.UTF_8));
         return directory.resolve("copy-" + name.hex().substring(0, 16));
     }
 
-    /** Returns null if the file is missing or is not a receipt. */
+    /**
+     * Reads the saved revision and digest of a finished import or export from {@code file}. Returns null if the file is
+     * missing or malformed.
+     */
     public static @Nullable CopyReceipt read(Path file) throws IOException {
         String text = Files.exists(file)
                 ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
@@ -40,7 +48,10 @@ public record CopyReceipt(long revision, String digest) {
         DurableFile.replace(file, revision + " " + digest + "\n");
     }
 
-    /** Computes the digest from the target's keys, in key order. */
+    /**
+     * Computes a SHA-256 hash over the names and mod revisions of a store's keys, skipping keys with a lease. Add the
+     * keys in key order.
+     */
     static final class Digest {
         private final MessageDigest sha256;
 

@@ -24,29 +24,42 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Quorlite or etcd cluster that keys are copied to. The target range must be empty when the copy begins.
+ * The Quorlite or etcd cluster to which an import or export copies keys. The target's key range must be empty when the
+ * first copy begins.
  *
- * <p>Until the copy finishes, the target holds a marker key that each of the copy's transactions also writes. The
- * marker lets an interrupted copy be detected and resumed, distinguishes the copy's writes from other clients' writes,
- * and makes one of two concurrent copies fail. Not thread-safe.
+ * <p>Until the copy finishes, the target holds a marker key, which every transaction of the copy also writes. The
+ * marker key lets an interrupted copy be detected and resumed, distinguishes the copy's writes from other clients'
+ * writes, and makes one of two concurrent copies fail. Not thread-safe.
  */
 public final class CopyTarget implements AutoCloseable {
-    /** The prefix of the marker key. The rest of the marker key is the prefix of the keys being copied. */
+    /**
+     * The prefix of the marker key, which exists in the target while an import or export is unfinished. The
+     * {@code --prefix} of the copied keys is appended to it.
+     */
     static final ByteString MARKER_PREFIX = ByteString.copyFromUtf8("quorlite/copying");
 
-    /** The default limits of both etcd and Quorlite: operations per transaction, and (below) bytes per request. */
+    /** The maximum number of operations per transaction, by default in both etcd and Quorlite. */
     private static final int OPERATIONS_MAX = 128;
 
+    /** The maximum size of a request in bytes, by default in both etcd and Quorlite. */
     private static final int BYTES_MAX = 1_572_864;
+
     /**
-     * The maximum encoding overhead of a transaction, in addition to one entry and two occurrences of the marker key.
+     * An upper limit on the protobuf overhead, in bytes, of a transaction that puts one key. It excludes that key and
+     * its value, and the name of the "copy in progress" marker key, which every transaction contains twice.
      */
     private static final int FRAME_BYTES = 128;
 
-    /** The maximum size of a batch. Only a batch with a single entry may be larger. */
+    /**
+     * The maximum size in bytes of the writes that are batched into one etcd transaction. Only a transaction with a
+     * single key may be larger.
+     */
     private static final int BATCH_BYTES = 512 << 10;
 
-    /** The age at which a pending batch is sent. Its leases are already granted and may have short TTLs. */
+    /**
+     * The age at which buffered writes are sent even if their batch is not full. The keys' leases have already been
+     * granted in the target, and could expire if the writes waited longer.
+     */
     private static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EtcdConnection etcd;
@@ -56,15 +69,19 @@ public final class CopyTarget implements AutoCloseable {
     private TxnRequest.Builder batch = TxnRequest.newBuilder();
     private int batchBytes;
     private long batchBegunNanos;
-    /** A random ID of this run, so that another copy's marker value is not mistaken for this copy's. */
+    /**
+     * A random ID that this instance writes into the "copy in progress" marker key, to tell its own transactions from
+     * those of a concurrent import or export.
+     */
     private final String runId = HexFormat.of().toHexDigits((short) new SecureRandom().nextInt());
 
     private long markerRevision;
     private long written;
 
     /**
-     * The revision up to which all keys were written by the copy. The marker key stores this number, so that it
-     * survives a compaction.
+     * The target revision up to which every key is known to come from this import or export, not from another client.
+     * It is also stored in the "copy in progress" marker key, so that a resumed copy knows it even if the target's
+     * history has been compacted.
      */
     private long ownThrough;
 
@@ -102,13 +119,16 @@ public final class CopyTarget implements AutoCloseable {
         return etcd.name();
     }
 
-    /** Returns whether the target holds an unfinished copy. Changes nothing. */
+    /**
+     * Returns whether an import or export into this target has begun but not finished, that is, whether its marker key
+     * exists. Changes nothing.
+     */
     public boolean hasUnfinishedCopy() {
         return readMarker() != null;
     }
 
     /**
-     * Checks that the target range contains no keys.
+     * Checks that the target has no keys in the key range that must be empty before a copy.
      *
      * @param otherwise the hint for the error message
      * @throws AgentException if the range contains keys
@@ -121,7 +141,10 @@ public final class CopyTarget implements AutoCloseable {
         }
     }
 
-    /** Lets this copy update the result of a finished copy, and returns true, if no client has changed the target since. */
+    /**
+     * Returns whether the target's keys still match the revision and digest that an earlier, finished import or export
+     * saved. If so, this copy may update those keys, and does not require an empty target.
+     */
     public boolean follow(CopyReceipt finished) {
         CopyReceipt.Digest digest = new CopyReceipt.Digest();
         try (EntryCursor present = entries()) {
@@ -146,7 +169,10 @@ public final class CopyTarget implements AutoCloseable {
                 otherwise);
     }
 
-    /** Claims the empty target by writing the marker key, or resumes an interrupted copy. */
+    /**
+     * Starts writing to the target: creates the marker key that flags an unfinished copy, or adopts the marker key of
+     * an interrupted copy. Throws if a new copy finds keys from another client.
+     */
     void begin() {
         KeyValue mark = readMarker();
         if (mark == null) {
@@ -178,8 +204,9 @@ public final class CopyTarget implements AutoCloseable {
         boolean first = words.length > 1 && words[1].equals("0") && mark.getVersion() == 1;
         long stored = words.length > 2 && words[2].matches("\\d{1,18}")
                 ? Long.parseLong(words[2])
-                : 0; // release 0.2 stored none
-        ownThrough = first ? mark.getModRevision() : stored; // the first transaction checked all keys
+                : 0; // release 0.2 did not store this revision in the marker key
+        // the transaction that created the marker key checked that no other client's keys exist
+        ownThrough = first ? mark.getModRevision() : stored;
         committed(mark.getModRevision());
     }
 
@@ -190,13 +217,19 @@ public final class CopyTarget implements AutoCloseable {
         }
     }
 
-    /** Records that the copy wrote every key up to {@code revision}, as a comparison has found. */
+    /**
+     * Records, in memory and in the marker key, that all of the target's keys up to {@code revision} come from this
+     * import or export. Call it after comparing source and target has shown that.
+     */
     void confirmThrough(long revision) {
         ownThrough = Math.max(ownThrough, revision);
         send();
     }
 
-    /** Opens a cursor over the keys in the target range, excluding the marker key. */
+    /**
+     * Opens a cursor over the target's keys in the copied range, excluding the marker key that flags an unfinished
+     * copy.
+     */
     EntryCursor entries() {
         EntryCursor all = new EtcdEntries(etcd, range);
         return new EntryCursor() {
@@ -219,7 +252,9 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Returns whether this copy wrote the entry, which is the case if the marker key was written in the same revision.
+     * Returns whether this import or export, rather than another client, wrote a key in the target. Every transaction
+     * of the copy also updates the marker key, so this checks whether the marker key changed at the entry's mod
+     * revision.
      *
      * @throws AgentException if that revision has been compacted
      */
@@ -310,8 +345,8 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Sends the pending batch if it is older than one second. Call this for unchanged keys too, because a long run of
-     * them would otherwise delay the batch.
+     * Sends the buffered writes to the target if the oldest has waited for more than a second. Call this for every key,
+     * including keys that need no write, so that a long series of those does not delay the buffered writes.
      */
     void flushIfStale() {
         if (batch.getSuccessCount() > 0 && System.nanoTime() - batchBegunNanos > BATCH_NANOS) {
@@ -319,7 +354,7 @@ public final class CopyTarget implements AutoCloseable {
         }
     }
 
-    /** Sends the pending batch and waits until it is durable. */
+    /** Sends the buffered writes to the target as one transaction, and waits until it commits. */
     void flush() {
         if (batch.getSuccessCount() > 0) {
             send();
@@ -335,7 +370,10 @@ public final class CopyTarget implements AutoCloseable {
         committed(commit(transaction, written));
     }
 
-    /** Flushes and deletes the marker key, which completes the copy. Returns the target's revision. */
+    /**
+     * Completes the copy: sends the buffered writes, then deletes the marker key that flags the copy as unfinished.
+     * Returns the target's revision.
+     */
     long finish() {
         flush();
         return commit(
@@ -349,9 +387,11 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Commits a transaction, with retries.
+     * Commits one transaction of the copy to the target, with retries. Throws if a concurrent copy has changed the
+     * "copy in progress" marker key.
      *
-     * @param number the sequence number that the transaction stores in the marker key; -1 if it deletes the marker key
+     * @param number the sequence number that the transaction stores in the marker key, by which a retry recognizes that
+     *     it has committed; -1 if it deletes the marker key
      * @return the transaction's revision
      */
     private long commit(TxnRequest transaction, long number) {

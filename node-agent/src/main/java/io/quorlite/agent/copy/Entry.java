@@ -11,7 +11,7 @@ import java.util.Comparator;
  * @param revision the key's mod revision
  */
 record Entry(ByteString key, ByteString value, long lease, long revision) {
-    /** The order in which stores list their keys. */
+    /** The key order of etcd's range responses: unsigned lexicographic byte order. */
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     boolean isLeased() {

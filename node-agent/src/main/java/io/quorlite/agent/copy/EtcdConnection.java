@@ -118,7 +118,10 @@ public final class EtcdConnection implements AutoCloseable {
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /** Logs in again once if the token has expired, which a long copy can outlast. */
+    /**
+     * Runs a call. If it fails because the etcd auth token has expired, which can happen during a long copy,
+     * authenticates again and retries once.
+     */
     private <T> T withFreshToken(Supplier<T> call) {
         try {
             return call.get();
@@ -175,7 +178,7 @@ public final class EtcdConnection implements AutoCloseable {
         if (!socket.exists()) {
             throw new AgentException(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
         }
-        @SuppressWarnings("deprecation") // its successor changed twice across Netty's 4.x line
+        @SuppressWarnings("deprecation") // Netty's replacement for EpollEventLoopGroup changed twice within 4.x
         EventLoopGroup loop = new EpollEventLoopGroup(1);
         return new EtcdConnection(
                 address,

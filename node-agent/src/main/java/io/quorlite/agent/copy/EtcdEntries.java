@@ -14,13 +14,14 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}. Uses only request
- * options that kine supports.
+ * A cursor that reads a store's keys with paginated etcd Range requests, sizing each page to about {@link #PAGE_BYTES}.
+ * Uses only request options that kine, the SQL-backed etcd shim, also supports.
  */
 final class EtcdEntries implements EntryCursor {
     private static final long PAGE_BYTES = 4 << 20;
     /**
-     * The page size that kube-apiserver uses. The limit is needed because later values may be larger than earlier ones.
+     * The maximum number of keys per Range request, the same as in kube-apiserver. The page size is estimated from
+     * earlier values, so this cap limits the response if later values are much larger.
      */
     private static final int PAGE_KEYS_MAX = 500;
 
@@ -58,9 +59,9 @@ final class EtcdEntries implements EntryCursor {
     }
 
     /**
-     * Fetches the next page at {@code atRevision} (0 for the current revision).
+     * Fetches the next page of keys, reading at {@code atRevision} (0 for the current revision).
      *
-     * @return the store's revision in the response header
+     * @return the store's revision from the response header
      */
     private long fetch(long atRevision) {
         RangeResponse answer = etcd.withRetries(() -> range(atRevision));

@@ -20,9 +20,9 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source that reads an etcd snapshot file. The file holds all changes in revision order, so they are replayed into a
- * temporary SQLite database to get the final values in key order. That database is an unlinked file on disk, which the
- * operating system removes however this process exits.
+ * An import source that reads an etcd snapshot file. The file holds all changes in revision order, so they are replayed
+ * into a temporary SQLite database to get the final values in key order. That database's file is already deleted while
+ * it is open, so it disappears however this process exits.
  */
 final class EtcdFile implements Source {
     private static final String TEMP_DATABASE_URL = "jdbc:sqlite:";
@@ -159,7 +159,7 @@ final class EtcdFile implements Source {
 
         Rows(Statement statement) throws SQLException {
             this.statement = statement;
-            // A key whose lease no longer exists becomes permanent, as in etcd.
+            // If a key's lease is missing from the snapshot, copy the key without a lease, as etcd would keep it.
             this.rows = statement.executeQuery("SELECT key, value, ifnull(id, 0), revision"
                     + " FROM kv LEFT JOIN lease ON id = attached ORDER BY key");
         }
@@ -180,7 +180,10 @@ final class EtcdFile implements Source {
             }
         }
 
-        /** Wraps the bytes. The SQLite driver returns null for an empty blob. */
+        /**
+         * Wraps a BLOB column's value without copying it. Null becomes an empty string of bytes, because the SQLite
+         * driver returns null for an empty BLOB.
+         */
         private static ByteString bytes(byte @Nullable [] bytes) {
             return bytes == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes);
         }

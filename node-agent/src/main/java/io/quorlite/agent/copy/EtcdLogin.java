@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The user and password with which a copy authenticates to an etcd. */
+/** The user and password with which {@code import} or {@code export} authenticates to an etcd cluster. */
 public record EtcdLogin(String user, String password) {
     /**
-     * Returns the login of the options, or null if they name no user.
+     * Parses the user and password-file options of {@code import} or {@code export}. Returns null if neither was given.
      *
-     * @param option the prefix of the options' names, for messages
+     * @param option the prefix of the options' names, such as {@code --source-}, for error messages
      * @param user {@code NAME} or {@code NAME:PASSWORD}
      */
     public static @Nullable EtcdLogin of(String option, @Nullable String user, @Nullable Path passwordFile)

@@ -3,9 +3,12 @@ package io.quorlite.agent.copy;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 
-/** A source that reads a running etcd or an etcd-compatible store such as Quorlite, kine or k8s-dqlite. */
+/**
+ * The source of an import or export that reads keys from a running etcd, or from an etcd-compatible store such as
+ * Quorlite, kine or k8s-dqlite.
+ */
 public final class EtcdSource implements Source {
-    /** The prefix of all client-written keys in kine. */
+    /** The default key prefix if the source is kine, in which all keys that clients write start with a slash. */
     private static final Bytes SLASH = Bytes.utf8("/");
 
     private final EtcdConnection etcd;
@@ -38,8 +41,8 @@ public final class EtcdSource implements Source {
     }
 
     /**
-     * Returns whether the lease has expired. Always true for kine, which expires keys individually and cannot be
-     * queried about a lease.
+     * Returns whether the lease may have expired in the source. Always true for kine, which expires each key
+     * individually and cannot be queried about a lease.
      */
     @Override
     public boolean mayHaveExpired(long lease) {

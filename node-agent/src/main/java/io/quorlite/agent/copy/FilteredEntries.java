@@ -6,7 +6,10 @@ import io.quorlite.agent.refusal.ExitCode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A filter that passes only those keys of a source that should be copied. */
+/**
+ * A cursor over the source keys that an import or export copies. It skips the Kubernetes compaction bookkeeping keys,
+ * and throws if keys are out of order or the source itself holds an unfinished copy.
+ */
 final class FilteredEntries implements EntryCursor {
     /**
      * The keys in which kube-apiserver and kine record the last compaction revision. That revision is meaningless in

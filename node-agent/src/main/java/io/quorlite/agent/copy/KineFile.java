@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 
 /**
- * A source that reads kine's SQLite file ({@code state.db} in k3s). The table has one row per write, and the newest row
- * for a name holds that key's current state. Kine may be using the file while it is read.
+ * An import source that reads kine's SQLite file ({@code state.db} in k3s). Kine's table has one row per write, and the
+ * newest row with a key's name holds that key's current state. Kine may be using the file while it is read.
  */
 final class KineFile implements Source {
     private static final int BUSY_MILLIS = 10_000;
@@ -45,24 +45,24 @@ final class KineFile implements Source {
     }
 
     /**
-     * Returns whether the {@code -wal} file exists. SQLite checkpoints and deletes that file when the last connection
-     * closes.
+     * Returns whether another process appears to have the WAL-mode database open, judging by its {@code -wal} file.
+     * SQLite deletes that file when the last connection closes.
      */
     private static boolean isInUse(Path file) {
         return Files.exists(file.resolveSibling(file.getFileName() + "-wal"));
     }
 
     /**
-     * Opens the file read-only, without writing to it or to its WAL and without checkpointing. A WAL-mode file that is
-     * not in use is opened as immutable, because SQLite would otherwise leave {@code -wal} and {@code -shm} files
-     * behind. In other journal modes use cannot be detected, so the read takes a lock and writers wait for it.
+     * Opens kine's SQLite file read-only, without writing to it or to its WAL. A WAL-mode file that no process has open
+     * is opened as immutable, because SQLite would otherwise leave {@code -wal} and {@code -shm} files behind. In other
+     * journal modes, other processes cannot be detected, so the read takes a shared lock that blocks writers.
      */
     private static Connection connect(Path file, boolean inUse) throws SQLException, IOException {
         boolean changes = inUse || !DatabaseFiles.isWalMode(file);
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
         config.setBusyTimeout(BUSY_MILLIS);
-        // As a URI, because a path may contain characters that mean something in a JDBC URL.
+        // Use a file URI, because a plain path may contain characters that are special in a JDBC URL.
         return config.createConnection("jdbc:sqlite:file:"
                 + file.toAbsolutePath().toUri().getRawPath() + (changes ? "?mode=ro" : "?immutable=1"));
     }
@@ -96,8 +96,8 @@ final class KineFile implements Source {
     }
 
     /**
-     * Returns true, because expiry cannot be ruled out: a kine process that has the file open expires keys
-     * individually.
+     * Returns true for every lease: a running kine may delete keys from the file when their TTL expires, and the file
+     * does not record lease expiry.
      */
     @Override
     public boolean mayHaveExpired(long lease) {
@@ -123,7 +123,8 @@ final class KineFile implements Source {
                 this.revision = newestRevision(connection);
                 this.read = connection.prepareStatement(
                         "SELECT CAST(name AS BLOB), value, lease FROM kine WHERE id = ? AND deleted = 0");
-                // The index on name covers the IDs, so this query needs no sort and reads no values of superseded rows.
+                // This query is answered from the index on name alone, so it needs no sort and does not read the values
+                // of old revisions.
                 PreparedStatement names = connection.prepareStatement(
                         "SELECT max(id) FROM kine WHERE name >= CAST(? AS TEXT) GROUP BY name ORDER BY name");
                 names.setBytes(1, prefix.toByteArray());

@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Opens the source that the user names. A file's type is detected from its content, not its name. Stateless. */
+/**
+ * Opens the source that {@code import --from} names: an etcd-compatible endpoint, an etcd snapshot or kine's SQLite
+ * file. A file's type is detected from its content, not its name. Stateless.
+ */
 public final class Sources {
     private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
 

@@ -16,9 +16,9 @@ import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Opens a stable view of a SQLite file that other applications may be writing to, without blocking them for the whole
- * import. A file with a WAL gives each reader such a view. Any other file is copied first, because a reader would lock
- * out writers for as long as it reads.
+ * Opens a consistent read view of a SQLite file for {@code sql import}, without blocking other applications' writes for
+ * the whole import. If the file has a WAL, a read transaction provides that view. Any other file is copied first,
+ * because a reader would block writers for as long as it reads.
  */
 final class FileReader {
     private static final int BUSY_MILLIS = 10_000;
@@ -30,7 +30,7 @@ final class FileReader {
     private FileReader() {}
 
     /**
-     * Opens the file, or a temporary copy of it.
+     * Opens a read connection to the SQLite file if it has a WAL, or else to a temporary copy of the file.
      *
      * @param room tests whether SQLite's temporary directory has space for the given number of bytes
      */
@@ -71,7 +71,8 @@ final class FileReader {
     }
 
     private static Connection copied(Path file) throws SQLException, IOException {
-        // Open an unused WAL-mode file as immutable; otherwise SQLite would leave -wal and -shm files behind.
+        // If the file is in WAL mode, no process has it open here. Open it as immutable, because SQLite would otherwise
+        // leave -wal and -shm files behind.
         String source = uri(file, DatabaseFiles.isWalMode(file) ? "immutable=1" : "mode=ro");
         long pages;
         try (Connection original = reader(source)) {

@@ -7,10 +7,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The order in which to fill tables so that foreign keys are satisfied. Excludes external-content index tables. Pure.
+ * The order in which {@code sql import} inserts rows into tables so that foreign keys are satisfied. External-content
+ * full-text tables are left out, because they store no rows. Does no I/O.
  *
  * @param oneByOne tables in dependency order, each after the tables that it references
- * @param together tables in a reference cycle (including self-references), and the tables that depend on them
+ * @param together tables in a foreign key cycle (including self-references), and the tables that depend on them
  */
 record FillOrder(List<SourceTable> oneByOne, List<SourceTable> together) {
     static FillOrder of(List<SourceTable> tables) {

@@ -14,9 +14,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database being imported into. Statements are retried after connection errors and rollbacks. Since no other client
- * writes to the database, a retry can tell from its error that an attempt with an unknown outcome had committed. Not
- * thread-safe.
+ * The cluster database into which {@code sql import} writes. Statements are retried after connection errors and
+ * rollbacks. If an attempt's outcome was unknown and the retry fails with an error such as "already exists", the
+ * earlier attempt must have committed, because no other client writes to this database. Not thread-safe.
  */
 final class ImportTarget implements AutoCloseable {
     /** How long statements are retried, for example while the cluster has no leader. */
@@ -38,13 +38,17 @@ final class ImportTarget implements AutoCloseable {
     }
 
     /**
-     * Runs a statement that is idempotent, or that creates an object and so fails with "already exists" if repeated.
+     * Executes a statement, retrying after transient errors. The statement must be idempotent, or be a CREATE, whose
+     * "already exists" error on a retry shows that an earlier attempt committed.
      */
     void execute(String sql) throws SQLException {
         run(sql, "already exists");
     }
 
-    /** Runs a script that drops its own source tables, and so fails with "no such table" if repeated. */
+    /**
+     * Executes a script that moves rows out of staging tables and then drops those tables, retrying after transient
+     * errors. A "no such table" error on a retry shows that an earlier attempt committed.
+     */
     void executeAndDropSources(String sql) throws SQLException {
         run(sql, "no such table");
     }
@@ -60,8 +64,8 @@ final class ImportTarget implements AutoCloseable {
     }
 
     /**
-     * Inserts a batch of rows. Each row must have a unique key, so that a repeated insert fails with a constraint
-     * violation.
+     * Inserts a batch of rows, retrying after transient errors. Each row must have a unique key, so that a constraint
+     * violation on a retry shows that an earlier attempt committed.
      */
     void insert(String sql, List<@Nullable Object[]> rows) throws SQLException {
         withRetries(
@@ -84,9 +88,9 @@ final class ImportTarget implements AutoCloseable {
     }
 
     /**
-     * Runs a step with retries.
+     * Runs a database operation, retrying after connection errors and rollbacks for up to 60 seconds.
      *
-     * @param done recognizes the error that the step raises if an earlier attempt has already committed
+     * @param done recognizes the error that the operation raises if an earlier attempt has already committed
      */
     private void withRetries(Step step, ErrorMatcher done) throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);

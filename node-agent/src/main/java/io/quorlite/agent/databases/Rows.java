@@ -5,7 +5,10 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Helpers for rows as arrays of values in SQLite's storage classes, independent of the JDBC driver. */
+/**
+ * Reads, compares and measures table rows. A row is an array of Long, Double, String, byte[] or null values, so that
+ * rows from different JDBC drivers are comparable.
+ */
 final class Rows {
     private static final int VALUE_BYTES = 9;
 
@@ -28,7 +31,7 @@ final class Rows {
         return longer;
     }
 
-    /** Returns the row's approximate size in a request, in bytes. */
+    /** Estimates the number of bytes that the row adds to an INSERT request. */
     static long bytes(@Nullable Object[] row) {
         long bytes = 0;
         for (Object value : row) {

@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table in the source SQLite file.
+ * A table in the SQLite file that {@code sql import} reads.
  *
  * @param sql the table's CREATE statement
  * @param columns the writable columns; generated columns are excluded
- * @param rowid the name under which the implicit rowid is accessible; null if the table has no rowid or a column is its
- *     alias
+ * @param rowid the name by which SQL can select the implicit rowid, such as {@code _rowid_}; null if the table has no
+ *     rowid or an INTEGER PRIMARY KEY column is its alias
  * @param key the columns that identify a row and define the read order
  * @param references the tables that this table's foreign keys reference
  * @param virtual whether this is a virtual table
- * @param index whether this is an external-content table, which indexes another table and stores no rows
+ * @param index whether this is an external-content full-text table, which indexes another table and stores no rows
  */
 record SourceTable(
         String name,
@@ -27,7 +27,10 @@ record SourceTable(
         List<String> references,
         boolean virtual,
         boolean index) {
-    /** Returns the columns to read and write, in order, starting with the implicit rowid if there is one. */
+    /**
+     * Returns the names of the columns that the import copies, in order, starting with the implicit rowid if there is
+     * one.
+     */
     List<String> values() {
         return rowid == null
                 ? columns

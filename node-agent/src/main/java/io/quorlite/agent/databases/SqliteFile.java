@@ -28,8 +28,8 @@ public final class SqliteFile implements AutoCloseable {
     private static final List<String> ROWIDS = List.of("rowid", "_rowid_", "oid");
 
     /**
-     * Quorlite's internal table with the log position. It appears in files recovered from a cluster database, for
-     * example with SQLite's {@code .recover}.
+     * The table in which a cluster database stores its applied Raft log index. The import skips it. It can appear in a
+     * file that was salvaged from a cluster database, for example with SQLite's {@code .recover}.
      */
     private static final String INTERNAL_TABLE = "_quorlite";
 
@@ -54,7 +54,7 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /**
-     * Opens and checks a file.
+     * Opens a SQLite file for import, and checks its integrity and foreign keys.
      *
      * @param room tests whether SQLite's temporary directory has space for the given number of bytes
      * @throws AgentException if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
@@ -149,7 +149,7 @@ public final class SqliteFile implements AutoCloseable {
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (parts.contains(each[2])) {
-                continue; // a shadow table, which the virtual table's module creates
+                continue; // skip shadow tables: SQLite creates them with their virtual table
             }
             if (each[0].equals("table")) {
                 tables.add(table(each[1], each[3]));
@@ -208,9 +208,10 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     /**
-     * Returns whether the virtual table is an external-content index, which can be rebuilt from another table.
+     * Returns whether the virtual table is an external-content full-text index, which can be rebuilt from the table
+     * that it indexes.
      *
-     * @throws AgentException if the table is contentless and so cannot be copied
+     * @throws AgentException if it is a contentless full-text index, which can be neither copied nor rebuilt
      */
     private static boolean isIndex(String name, String sql) {
         Matcher content = CONTENT.matcher(sql);
@@ -238,7 +239,7 @@ public final class SqliteFile implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            // ignored: nothing was written
+            // Ignored: the file was only read, so a failed close loses nothing.
         }
     }
 }

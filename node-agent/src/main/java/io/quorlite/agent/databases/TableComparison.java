@@ -60,8 +60,8 @@ final class TableComparison {
     }
 
     /**
-     * Returns a query for the total byte length of each column. Invalid UTF-8 is altered by decoding, so the row
-     * comparison alone would not detect it.
+     * Returns a query for the total byte length of each column. JDBC decodes invalid UTF-8 to replacement characters,
+     * so an import that changed such text would pass the row comparison, but not a comparison of these lengths.
      */
     private static String lengthOf(SourceTable table) {
         return "SELECT "

@@ -22,12 +22,18 @@ import org.jspecify.annotations.Nullable;
  * Tables with cyclic foreign keys are filled together from temporary staging tables. Not thread-safe.
  */
 public final class Transfer implements AutoCloseable {
-    /** The maximum number of rows per transaction, which must fit in one Raft log entry. */
+    /**
+     * The maximum number of rows that the import inserts in one transaction. A transaction must fit in one Raft log
+     * entry.
+     */
     private static final int BATCH_ROWS = 5_000;
 
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** The maximum row size: the size limit of a transaction, minus a margin for overhead. */
+    /**
+     * The largest row that can be imported, in bytes: the cluster's size limit for an SQL transaction, minus a margin
+     * for overhead.
+     */
     private static final int ROW_BYTES_MAX = 8_000_000;
 
     /** A callback that receives the number of rows copied or compared so far. */
@@ -166,8 +172,9 @@ public final class Transfer implements AutoCloseable {
     }
 
     /**
-     * Fills tables with cyclic foreign keys. No insertion order may satisfy those keys, so the rows are staged and then
-     * inserted together with deferred checks.
+     * Copies the rows of tables whose foreign keys form a cycle. There may be no valid order for inserting them in
+     * batches, so the rows are first copied into staging tables, and then moved in one transaction with deferred
+     * foreign key checks.
      */
     private void fillTogether(List<SourceTable> tables) throws SQLException {
         StringBuilder all = new StringBuilder("PRAGMA defer_foreign_keys = ON;");

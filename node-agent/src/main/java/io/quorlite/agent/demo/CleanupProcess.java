@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
  */
 final class CleanupProcess implements AutoCloseable {
     /**
-     * The cleanup script. Each input line replaces the PID list, so that a PID that may have been reused is never
-     * killed.
+     * The shell script that kills the demo's nodes and deletes their directory when its input closes. Each input line
+     * replaces the list of PIDs to kill, so that the PID of an exited node, which the OS may reuse, can be withdrawn.
      */
     private static final String SCRIPT = """
             trap '' HUP INT TERM
@@ -47,7 +47,7 @@ final class CleanupProcess implements AutoCloseable {
                 .start());
     }
 
-    /** Replaces the list of processes to kill. */
+    /** Sets the node processes that the cleanup shell kills when the demo exits, replacing the previous list. */
     synchronized void setProcesses(List<Process> processes) {
         String line = processes.stream().map(one -> Long.toString(one.pid())).collect(Collectors.joining(" "));
         try {
@@ -58,7 +58,10 @@ final class CleanupProcess implements AutoCloseable {
         }
     }
 
-    /** Triggers the cleanup and waits for it. */
+    /**
+     * Makes the cleanup shell kill the demo's nodes and delete their directory, and waits up to 30 seconds for it to
+     * finish.
+     */
     @Override
     public void close() {
         try {
@@ -67,7 +70,7 @@ final class CleanupProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the shell finishes on its own
+            Thread.currentThread().interrupt(); // the cleanup shell finishes even if this thread does not wait for it
         }
     }
 }

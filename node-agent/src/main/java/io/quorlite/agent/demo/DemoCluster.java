@@ -26,7 +26,7 @@ public final class DemoCluster implements AutoCloseable {
 
     private final List<DemoNode> nodes;
     private final CleanupProcess cleanup;
-    private volatile @Nullable DemoNode watched; // the node whose charts the page shows
+    private volatile @Nullable DemoNode watched; // the node whose metrics the status page charts
     private boolean closed; // guarded by this
 
     private DemoCluster(List<DemoNode> nodes, CleanupProcess cleanup) {
@@ -71,7 +71,7 @@ public final class DemoCluster implements AutoCloseable {
         if (!closed) {
             Process process = node.start();
             updateCleanup();
-            process.onExit().thenRun(this::updateCleanup); // its PID may be reused
+            process.onExit().thenRun(this::updateCleanup); // never kill an exited node's PID, which the OS may reuse
         }
     }
 
@@ -135,8 +135,9 @@ public final class DemoCluster implements AutoCloseable {
     }
 
     /**
-     * Serves an API request of the status page. The status comes from the leader. Charts come from the same node for as
-     * long as it runs.
+     * Forwards a GET request of the demo's web status page to a node's admin API, and returns the response. The cluster
+     * status comes from the leader. All other requests, such as those for chart data, go to one fixed node for as long
+     * as it runs.
      *
      * @throws AgentException if the node does not respond
      */

@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class DemoNode {
     static final String HOST = "127.0.0.1";
     private static final String HEAP = "256m";
-    private static final Duration START_MAX = Duration.ofMinutes(3); // usually one second, but longer on a busy host
+    // a start usually takes one second, but much longer on a busy host
+    private static final Duration START_MAX = Duration.ofMinutes(3);
 
     /**
-     * A command prefix that ignores SIGINT and SIGHUP. The terminal sends them to all its processes, but only the demo
-     * command should react.
+     * A command prefix that makes a node's process ignore SIGINT and SIGHUP. The terminal sends those signals to all
+     * its processes, but only the {@code demo} command should react to them.
      */
     private static final List<String> IGNORE_SIGNALS = List.of("sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
 
@@ -98,10 +99,11 @@ public final class DemoNode {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.log().toFile()));
         Map<String, String> environment = builder.environment();
-        // Remove the variables that configure the user's real node, but keep the launcher's.
+        // Remove NODE_AGENT_* variables, which are meant for the user's real node, except for the JVM settings that the
+        // launcher script reads.
         environment.keySet().removeIf(name -> name.startsWith("NODE_AGENT_") && !LAUNCHER_VARIABLES.contains(name));
         environment.put("NODE_AGENT_HEAP", HEAP);
-        // A killed JVM would leave files in the system's temporary directory.
+        // Keep the JVM's temporary files in the demo's directory, because a killed JVM cannot delete them.
         environment.merge(
                 "NODE_AGENT_JAVA_OPTIONS",
                 "-XX:-UsePerfData -Djava.io.tmpdir=" + folder.root(),

@@ -20,9 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demo's workload. Each client writes consecutive numbers from 0, and retries each write on the next node until it
- * is acknowledged. One counter per client therefore identifies all acknowledged writes, which can be verified later.
- * The clients also read and watch, so that the charts show these operations. Thread-safe.
+ * The demo's workload. Each client writes the numbers 0, 1, 2, ... as values, and retries each write on the next node
+ * until it is acknowledged. A count per client is therefore enough to know which writes were acknowledged, and to
+ * verify them later. The clients also read and watch, so that the status page's charts show these operations.
+ * Thread-safe.
  */
 public final class DemoWorkload implements AutoCloseable {
     private static final int CLIENTS = 4;
@@ -42,32 +43,36 @@ public final class DemoWorkload implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    private final long[] acknowledged = new long[CLIENTS]; // this and the fields below are guarded by this
+    // acknowledged writes per client; it and the fields below are guarded by this
+    private final long[] acknowledged = new long[CLIENTS];
     private long total;
     private Count last = new Count(System.nanoTime(), 0, 0);
     private long waitedNanos;
     private @Nullable Next next;
 
-    /** A pending wait for the acknowledgement of the first write that starts after {@code afterNanos}. */
+    /**
+     * A future that completes when the first write that starts after {@code afterNanos} is acknowledged. The demo uses
+     * it to measure the failover time.
+     */
     private record Next(long afterNanos, CompletableFuture<Long> acknowledgedNanos) {}
 
     private record Count(long atNanos, long writes, long waitedNanos) {}
 
     /**
-     * The write statistics.
+     * Statistics of the demo's writes.
      *
      * @param total the number of acknowledged writes since the start
-     * @param perSecond the write rate since the previous call of {@code figures()}
-     * @param millis the mean latency in that interval, including failed attempts
+     * @param perSecond the write rate since the previous call of {@code stats()}
+     * @param millis the mean latency in milliseconds in that interval, including failed attempts
      */
     public record Stats(long total, double perSecond, double millis) {}
 
     /**
-     * The result of verifying the acknowledged writes.
+     * The result of reading back the demo's acknowledged writes.
      *
-     * @param checked the number of writes that were checked: the last one of each key
-     * @param lost the number of writes that are missing now or were missing in the read right after their
-     *     acknowledgement
+     * @param checked the number of writes that were checked: the last acknowledged write of each key
+     * @param lost the number of acknowledged writes that were not found, either now or by the read that directly
+     *     followed each write
      */
     public record ReadBack(long checked, long lost) {}
 
@@ -113,9 +118,10 @@ public final class DemoWorkload implements AutoCloseable {
     }
 
     /**
-     * Writes one number, trying the nodes in turn until one acknowledges it.
+     * Puts {@code number} into one of the client's keys, trying the nodes in rotation from index {@code first} until
+     * one acknowledges the write.
      *
-     * @return the node to use for the next write
+     * @return the node to use for the client's next write
      */
     private int write(int client, long number, int first) {
         PutRequest put = PutRequest.newBuilder()
@@ -139,7 +145,8 @@ public final class DemoWorkload implements AutoCloseable {
                 }
                 return node;
             } catch (StatusRuntimeException e) {
-                channel.resetConnectBackoff(); // the node may return at any time
+                // reconnect without backoff, because a killed node may restart at any time
+                channel.resetConnectBackoff();
                 pause();
             }
         }
@@ -222,7 +229,8 @@ public final class DemoWorkload implements AutoCloseable {
             long[] found = read(node, client);
             for (long number = Math.max(0, written - KEYS); number < written; number++) {
                 checked++;
-                if (found[(int) (number % KEYS)] < number) { // a later write may have replaced it
+                if (found[(int) (number % KEYS)] < number) {
+                    // a higher number is fine: a later write has overwritten the key
                     lost++;
                 }
             }
@@ -230,7 +238,10 @@ public final class DemoWorkload implements AutoCloseable {
         return new ReadBack(checked, lost);
     }
 
-    /** Reads the number stored in each key of a client; -1 for a missing key. */
+    /**
+     * Reads all keys of one demo client from a node. Returns the number stored in each key, indexed by key, with -1 for
+     * a missing key.
+     */
     private long[] read(int node, int client) {
         long[] found = new long[KEYS];
         Arrays.fill(found, -1);

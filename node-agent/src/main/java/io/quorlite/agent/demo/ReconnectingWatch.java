@@ -22,7 +22,10 @@ final class ReconnectingWatch implements StreamObserver<WatchResponse> {
                 .build();
     }
 
-    /** Opens the watch unless it is open. Call it whenever the node has responded. */
+    /**
+     * Opens the watch unless it is already open. Call this after each successful request to the node, so that the watch
+     * is reopened after a restart.
+     */
     void ensureOpen() {
         if (!open.getAndSet(true)) {
             WatchGrpc.newStub(channel).watch(this).onNext(request);
@@ -31,7 +34,7 @@ final class ReconnectingWatch implements StreamObserver<WatchResponse> {
 
     @Override
     public void onNext(WatchResponse events) {
-        // Ignored: the events exist only for the node's metrics.
+        // Ignored: this watch exists only so that the node's watch metrics show activity.
     }
 
     @Override

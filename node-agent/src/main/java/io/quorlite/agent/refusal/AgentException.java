@@ -1,6 +1,9 @@
 package io.quorlite.agent.refusal;
 
-/** An expected failure of the agent, with a message for the user, an exit code and a machine-readable error code. */
+/**
+ * An expected failure of a {@code node-agent} command or admin API request. It has a message for the user, an optional
+ * hint, a process exit code and a machine-readable error code.
+ */
 public final class AgentException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

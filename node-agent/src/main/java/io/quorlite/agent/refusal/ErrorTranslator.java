@@ -21,8 +21,8 @@ public final class ErrorTranslator {
     private ErrorTranslator() {}
 
     /**
-     * Converts a failure to a {@link AgentException}. One that already is a {@code AgentException}, possibly wrapped by a future, is
-     * returned as is.
+     * Converts any failure to an {@link AgentException}. If the failure already is one, possibly wrapped by a future,
+     * that exception is returned unchanged.
      */
     public static AgentException toAgentException(Throwable failure) {
         Throwable cause = unwrap(failure);
@@ -38,13 +38,15 @@ public final class ErrorTranslator {
                 return ExitCode.CORRUPTION;
             }
             if (cause instanceof DiskFullException || cause instanceof InsufficientSpaceException) {
-                return ExitCode.NO_SPACE; // the service restarts, with its reserve file released
+                // the service manager restarts on this code, and the node can then use the disk space that it had
+                // reserved
+                return ExitCode.NO_SPACE;
             }
             if (cause instanceof VersionSkewException) {
                 return ExitCode.VERSION_SKEW;
             }
             if (cause instanceof RemovedFromClusterException) {
-                return ExitCode.CONFLICT; // the service must not be restarted
+                return ExitCode.CONFLICT; // the systemd unit does not restart the node on this exit code
             }
         }
         return ExitCode.INTERNAL_ERROR;

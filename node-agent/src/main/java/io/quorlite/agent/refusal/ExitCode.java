@@ -1,37 +1,47 @@
 package io.quorlite.agent.refusal;
 
-/** The process's exit codes. Each has one meaning, and they are a stable part of the interface. */
+/**
+ * The exit codes of {@code node-agent}. Each has one meaning, and they are stable across releases, so scripts can rely
+ * on them.
+ */
 public enum ExitCode {
     OK(0),
-    /** An unexpected error; see the log. */
+    /** The command failed with an unexpected error; the node's log may have details. */
     INTERNAL_ERROR(1),
     /** The command line or the configuration is invalid. */
     USAGE(2),
     /** The node is not running or is unreachable. */
     UNREACHABLE(3),
-    /** There is no leader or no quorum. */
+    /** The cluster has no leader or no quorum. */
     NO_LEADER(4),
-    /** Refused because it would be unsafe. */
+    /** A safety check refused the operation, for example because it could lose quorum or data. */
     REFUSED_UNSAFE(5),
-    /** A token or other credential was rejected. */
+    /** A join token, password, passphrase or other credential was rejected. */
     TOKEN(6),
-    /** The peer's identity could not be verified, for example by its certificate or CA pin. */
+    /**
+     * A TLS identity check failed: for example, a certificate could not be loaded or verified, or the CA did not match
+     * the join token's fingerprint.
+     */
     IDENTITY(7),
     /** The operation timed out, and its outcome is unknown. */
     TIMEOUT(8),
-    /** Something with that name, or another cluster's data, already exists. */
+    /**
+     * The operation conflicts with existing state: for example, the name or file already exists, or the data directory
+     * belongs to another cluster.
+     */
     CONFLICT(9),
-    /** The versions are incompatible. */
+    /** The Quorlite versions involved, such as those of a joining node and the cluster, are incompatible. */
     VERSION_SKEW(10),
-    /** Data failed verification. */
+    /** Data is corrupt or failed verification, for example a backup, a database or the Raft log. */
     CORRUPTION(11),
     /**
-     * The cluster works but is degraded. Used by {@code status}, by checks, and by commands that act on all members.
+     * The cluster works but is degraded ({@code status}), a check produced warnings, or a command such as
+     * {@code defrag} did not complete on every member.
      */
     DEGRADED(12),
-    /** The host does not meet a node's requirements. */
+    /** A preflight check failed: the host does not meet the requirements for running or upgrading a node. */
     PREFLIGHT(13),
-    /** The disk or the quota is exhausted. */
+    /** The disk is full, the storage quota is exceeded, or the keys do not fit into the node's heap. */
     NO_SPACE(14),
     /** The operation conflicted with a concurrent change. It had no effect and is safe to retry. */
     OVERTAKEN(15),

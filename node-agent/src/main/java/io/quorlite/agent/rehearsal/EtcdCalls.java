@@ -29,8 +29,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training workload for class loading: one call of each kind that kube-apiserver makes, and two JSON gateway calls,
- * against a node without TLS.
+ * A sample workload that makes a node load its request-handling classes, so that they are recorded in the JVM's CDS
+ * archive. It makes one call of each kind that kube-apiserver uses, and two JSON gateway calls, against a node without
+ * TLS.
  */
 public final class EtcdCalls {
     private static final long CALL_SECONDS = 10;
@@ -40,7 +41,7 @@ public final class EtcdCalls {
     private EtcdCalls() {}
 
     /**
-     * Makes the calls.
+     * Sends one etcd call of each common kind to the plaintext node at {@code host} and {@code port}.
      *
      * @throws io.grpc.StatusRuntimeException if a call fails or times out
      */
@@ -58,8 +59,9 @@ public final class EtcdCalls {
     }
 
     /**
-     * Loads the gRPC client's classes first, with a call that gets no response, so that they are not interleaved with
-     * the classes that a node needs for each request.
+     * Loads the gRPC client's classes by calling a dummy socket that never responds. The CDS archive stores classes in
+     * load order, so doing this first keeps client classes from being interleaved with the server's request-handling
+     * classes.
      */
     private static void loadClient(String host) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName(host))) {

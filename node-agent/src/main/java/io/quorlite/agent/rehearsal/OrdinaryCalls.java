@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The training workload for the JIT compiler: puts, updates, gets and lists under a watch, repeated often enough that
- * the node's hot paths are compiled.
+ * A sample workload for building the JVM's AOT cache: puts, updates, gets and lists while a watch is open, repeated
+ * often enough that the JIT compiler compiles the node's hot paths.
  */
 public final class OrdinaryCalls {
     /** The number of concurrent clients. There are several so that writes are batched into shared log entries. */

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Transfers root-owned files in a node's directory to the service account, which could not open them otherwise. */
+/**
+ * Changes the owner of root-owned files in a node's data directory to the service account, which could not open them
+ * otherwise.
+ */
 final class FileOwnership {
     private static final String ATTRIBUTES = "unix:uid,nlink";
 
@@ -31,8 +34,8 @@ final class FileOwnership {
     private static void chown(int user, int group, Path file) throws IOException {
         try {
             Map<String, Object> found = Files.readAttributes(file, ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-            // Skip files with several hard links: the service account could have linked a root-owned file from
-            // elsewhere.
+            // Skip files with several hard links: otherwise the service account could gain ownership of any root-owned
+            // file by hard-linking it into this directory.
             boolean own = Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
                     || Integer.valueOf(1).equals(found.get("nlink"));
             if (own && Integer.valueOf(0).equals(found.get("uid"))) {

@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A system service that is installed for a data directory under this host's init system.
+ * The systemd or OpenRC service that runs the node of one data directory.
  *
- * @param account the user that the node runs as
+ * @param account the OS user that the node runs as
  */
 public record InstalledService(String name, boolean systemd, Path file, Path directory, String account) {
     /** The systemd unit directories in order of precedence: an operator's units override a package's. */
@@ -31,7 +31,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     private static final int RESTARTS_MAX = 2;
 
     /**
-     * The result of a process that has exited, such as a failed start that will not be retried.
+     * The exit status and output of a process, such as a node that failed to start or a {@code systemctl} command.
      *
      * @param words the lines of the process's output
      */
@@ -77,7 +77,9 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         return Optional.empty();
     }
 
-    /** Returns whether the service file belongs to an OS package, and so must be removed by the package manager. */
+    /**
+     * Returns whether the service file was installed by an OS package, so that only the package manager may remove it.
+     */
     public boolean packaged() {
         return file.startsWith("/usr");
     }
@@ -91,8 +93,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
             FileOwnership.transferTo(number("-u"), number("-g"), directory);
         }
         if (systemd) {
-            // A manual start implies that the earlier failure was fixed. Ignore the result: reset-failed fails for a
-            // unit that is not loaded.
+            // Clear systemd's failed state and restart limit, because the user is starting the service manually. Ignore
+            // the result: reset-failed fails for a unit that is not loaded.
             var unused = process(List.of("systemctl", "reset-failed", name));
         }
         run(systemd ? List.of("systemctl", "start", name) : List.of("rc-service", name, "start"));
@@ -103,8 +105,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     }
 
     /**
-     * Returns the service's failure, or empty while it is running or may still start. Stops a systemd service that is
-     * in a restart loop.
+     * Returns the node's exit status and log output if the service failed to start, or empty while it is running or may
+     * still start. Stops a systemd service that is in a restart loop.
      */
     public Optional<Exit> startFailure() throws IOException, InterruptedException {
         if (!systemd) {
@@ -154,10 +156,12 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     }
 
     /**
-     * Returns the service's current definition, which {@link #define} can later restore.
+     * Returns the text of the current systemd unit or OpenRC script, so that {@link #define} can restore it if an
+     * upgrade is rolled back.
      *
-     * @param command the running node's launcher, or its JVM with options. A launcher is written into the definition,
-     *     because a symlink in the definition may point to another version by the time it is restored
+     * @param command the command that started the running node: a launcher script, or a JVM with options. A launcher
+     *     script's path replaces the executable in the returned text, because the original may be a symlink that points
+     *     to another version by the time of the rollback
      */
     public String definition(List<String> command) throws IOException {
         String text = Files.readString(file);
@@ -165,8 +169,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     }
 
     /**
-     * Returns a definition that starts {@code program} with the service's current settings. Returns an empty string if
-     * the package's own unit already does that.
+     * Returns the text of a systemd unit or OpenRC script that starts {@code program} and keeps the service's current
+     * settings. Returns an empty string if the unit from the OS package already does that.
      */
     public String definition(ServiceProgram program) throws IOException {
         String now = Files.readString(file);
@@ -180,15 +184,16 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     }
 
     /**
-     * Writes the service's definition, which takes effect at the next start. An empty definition reverts to the
-     * package's systemd unit.
+     * Replaces the service's systemd unit or OpenRC script with the text {@code definition}, effective at the next
+     * start. Under systemd, an empty text deletes the unit in {@code /etc}, so that the OS package's unit applies
+     * again.
      */
     public void define(String definition) throws IOException, InterruptedException {
         if (!systemd) {
             DurableFile.replace(file, definition, "rwxr-xr-x");
             return;
         }
-        Path own = UNITS.get(0).resolve(name + ".service"); // overrides the package's unit
+        Path own = UNITS.get(0).resolve(name + ".service"); // a unit in /etc overrides the OS package's unit
         if (definition.isEmpty()) {
             DurableFile.delete(own);
         } else {

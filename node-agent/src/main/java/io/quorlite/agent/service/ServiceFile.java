@@ -9,27 +9,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A generated systemd unit or OpenRC script. Pure.
+ * A generated systemd unit or OpenRC script that runs a node. Generating it does no I/O.
  *
  * @param path the path at which to install the file
  * @param enable the commands that register and enable the service
  */
 public record ServiceFile(Path path, String name, String content, boolean executable, List<List<String>> enable) {
-    /** The stop timeout, which is ample for a graceful shutdown including the leadership transfer. */
+    /**
+     * The seconds that the init system waits for the node to stop before killing it. This is ample for a graceful
+     * shutdown, including the leadership transfer.
+     */
     private static final int STOP_SECONDS = 60;
 
-    /** Matches a word that needs no quoting. */
+    /** Matches a path that needs no quoting in a systemd unit or a shell script. */
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._@%+=,:~-]+");
 
     /**
-     * Returns the service name for {@code folder}. It includes a non-default directory name, so that one host can run
-     * several nodes.
+     * Returns the service name for a data directory: {@code node-agent}, with the directory's name appended unless that
+     * is also {@code node-agent}. One host can thus run several nodes.
      */
     static String name(DataFolder folder) {
         Path last = folder.root().getFileName();
         return last == null || last.toString().equals("node-agent")
                 ? "node-agent"
-                // the characters that systemd allows in unit names
+                // replace characters that systemd does not allow in unit names
                 : "node-agent-" + last.toString().replaceAll("[^A-Za-z0-9:_.@-]", "-");
     }
 
@@ -181,26 +184,30 @@ public record ServiceFile(Path path, String name, String content, boolean execut
     }
 
     /**
-     * Returns whether {@code ProtectHome} would hide the path. On some distributions {@code /home} is a symlink to
-     * {@code /var/home}.
+     * Returns whether systemd's {@code ProtectHome} setting would hide the path from the service. {@code /var/home} is
+     * included because on some distributions {@code /home} is a symlink to it.
      */
     private static boolean isInHome(Path path) {
         return Stream.of("/home", "/root", "/run/user", "/var/home").anyMatch(path::startsWith);
     }
 
-    /** Returns whether {@code PrivateTmp} would hide the path. */
+    /** Returns whether systemd's {@code PrivateTmp} setting would hide the path from the service. */
     private static boolean isTemporary(Path path) {
         return path.startsWith("/tmp") || path.startsWith("/var/tmp");
     }
 
-    /** Returns a triggering condition: systemd starts the unit if at least one such path exists. */
+    /**
+     * Returns a {@code ConditionPathExists} line for a systemd unit. Its {@code |} prefix makes such lines
+     * alternatives: the unit starts if at least one of their paths exists.
+     */
     private static String condition(Path path) {
         return "ConditionPathExists=|" + path.toString().replace("%", "%%") + "\n";
     }
 
     /**
-     * Returns the unit lines that build the CDS archive or AOT cache in the background after a start. The training run
-     * uses the temporary directory.
+     * Returns the systemd unit lines that run {@code node-agent warm-up} in the background after the node starts, to
+     * build the JVM's CDS archive or AOT cache in the data directory. The warm-up keeps its scratch files in the
+     * temporary directory.
      */
     private static String preparation(DataFolder folder, String launcher) {
         return "# ProtectHome hides the home directory, so the JVM startup cache is stored here; the first start builds it\n"

@@ -11,17 +11,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The installation of {@code node-agent} that a service starts.
+ * The installation of {@code node-agent} that a systemd or OpenRC service starts.
  *
- * @param javaHome the JDK to set as {@code JAVA_HOME}; null if the service finds the right one without it
- * @param prepared whether the installation bundles its own runtime and AOT cache, and so needs no training run
+ * @param launcher the path of the {@code node-agent} launcher script
+ * @param javaHome the JDK to set as {@code JAVA_HOME}; null if the service finds the right JDK without it
+ * @param prepared whether the installation bundles its own Java runtime and AOT cache, so that the service need not
+ *     build a cache
  */
 public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean prepared) {
-    /** The default {@code PATH} of system services, which does not depend on the installing user. */
+    /**
+     * The {@code PATH} that the init system gives to services. It is used to check whether the service will find
+     * {@code java}, because the installing user's {@code PATH} may differ.
+     */
     private static final List<String> PATH =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-    /** The symlink through which the OS package exposes its newest version. */
+    /** The symlink that the OS package points at the launcher script of the newest installed version. */
     static final Path PACKAGED = Path.of("/usr/bin/node-agent");
 
     /** Returns the installation that this process runs from. */
@@ -52,8 +57,8 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
     }
 
     /**
-     * Returns a directory of this installation or the data directory that is under {@code /tmp} or {@code /run}, and so
-     * would not survive a reboot.
+     * Returns a directory that the service needs but that would not survive a reboot, because it is under {@code /tmp}
+     * or {@code /run}; empty if there is none. Checks the installation directory, the JDK and the data directory.
      */
     public Optional<Path> volatilePath(DataFolder folder) {
         return Stream.concat(folders().stream(), Stream.of(folder.root()))
@@ -61,7 +66,10 @@ public record ServiceProgram(Path launcher, @Nullable Path javaHome, boolean pre
                 .findFirst();
     }
 
-    /** Returns the directories that the installation reads: its own, and the JDK's if one is set. */
+    /**
+     * Returns the directories that the service must be able to read: the installation directory and, if
+     * {@code javaHome} is set, the JDK.
+     */
     List<Path> folders() {
         List<Path> folders = new ArrayList<>();
         folder(launcher).ifPresent(folders::add);

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Edits a service definition to start another version while preserving the operator's customizations. Pure. */
+/**
+ * Edits the text of a systemd unit or OpenRC script so that it starts another version of {@code node-agent}, while
+ * preserving the operator's customizations. Does no I/O.
+ */
 final class ServiceText {
     /** The regular expression for one word of a systemd command line, including quotes and escapes. */
     private static final String WORD = "(?:\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'|[^\\s\"'\\\\]|\\\\.)++";
@@ -16,8 +19,8 @@ final class ServiceText {
     private static final Pattern WORDS = Pattern.compile(WORD);
 
     /**
-     * Matches the launcher in {@code ExecStart}: the word before {@code run}, even after a wrapper program or inside a
-     * shell command.
+     * Matches the path of the {@code node-agent} executable in a unit's {@code ExecStart} line: the word before
+     * {@code run}, even after a wrapper program or inside a shell command.
      */
     private static final Pattern PROGRAM = Pattern.compile(
             "^ExecStart=[-@:+!|]*+(?:.*?[\\s\"'])??(\"/(?:[^\"\\\\]|\\\\.)*+\"|[^\\s\"']++)(?=(?:[ \\t]|\\\\\\n)++run\\s)",
@@ -32,12 +35,18 @@ final class ServiceText {
     private static final Pattern CONTINUED = Pattern.compile("[ \\t]*+\\\\\\n[ \\t]*+");
     private static final String VARIABLES = "Environment=";
 
-    /** Environment variables that are specific to one installation and so are not carried over. */
+    /**
+     * The environment variables that depend on the installed version, and so are not copied from the old systemd unit
+     * to the new one in an upgrade.
+     */
     private static final List<String> OF_PROGRAM = List.of("NODE_AGENT_CACHE=", "JAVA_HOME=");
 
     private ServiceText() {}
 
-    /** Returns the definition {@code text} with its launcher path replaced by {@code launcher}. */
+    /**
+     * Returns the systemd unit or OpenRC script {@code text} with the path of the {@code node-agent} executable
+     * replaced by {@code launcher}.
+     */
     static String startingWith(boolean systemd, String text, Path launcher) {
         if (!systemd) {
             String command = "command=" + ServiceFile.assigned(ServiceFile.shellWord(launcher));
@@ -55,12 +64,13 @@ final class ServiceText {
     }
 
     /**
-     * Returns the definition {@code text} with the environment variables and {@code run} options of the definition
-     * {@code former}.
+     * Returns the systemd unit or OpenRC script {@code text} with the environment variables and the
+     * {@code node-agent run} options copied from the previous unit or script, {@code former}.
      */
     static String withSettingsOf(boolean systemd, String text, String former) {
         if (!systemd) {
-            return withArguments(OPEN_RC_ARGUMENTS, text, former); // OpenRC keeps variables in a separate file
+            // OpenRC keeps environment variables in a separate file
+            return withArguments(OPEN_RC_ARGUMENTS, text, former);
         }
         String joined = CONTINUED.matcher(former).replaceAll(" ");
         List<String> known = text.lines().toList();

@@ -30,7 +30,10 @@ final class Catalog {
         return tables().stream().anyMatch(table::equalsIgnoreCase);
     }
 
-    /** Returns the CREATE statements of a table and its indexes and triggers, or of everything if the name is empty. */
+    /**
+     * Returns the CREATE statements of a table and its indexes and triggers, or of the whole database if {@code table}
+     * is empty.
+     */
     List<String> schema(String table) throws SQLException {
         return texts(
                 "SELECT sql FROM " + ALL + " WHERE sql IS NOT NULL AND (?1 = '' OR lower(tbl_name) = lower(?1))",

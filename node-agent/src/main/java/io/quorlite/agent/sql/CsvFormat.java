@@ -17,17 +17,21 @@ import org.jspecify.annotations.Nullable;
  * The detected encoding and separator of a CSV file.
  *
  * @param mark the length of the byte-order mark in bytes
- * @param lead the number of characters before the first row, for Excel's {@code sep=;} line
+ * @param lead the number of characters to skip before the first row; nonzero if the file starts with Excel's
+ *     {@code sep=;} line
  */
 record CsvFormat(Charset charset, int mark, int lead, char separator) {
     private static final String SEPARATORS = ",;\t|";
 
-    /** The "ANSI" code page of Windows in Western Europe and the Americas. */
+    /**
+     * The encoding assumed for a CSV file that is not valid Unicode: the "ANSI" code page of Windows in Western Europe
+     * and the Americas.
+     */
     private static final Charset WINDOWS = Charset.forName("windows-1252");
 
     private static final int HEAD_BYTES = 4_096;
 
-    /** The number of rows that are sampled for each candidate separator. */
+    /** The number of rows that are parsed with each candidate separator to detect the file's separator. */
     private static final int SAMPLE_ROWS = 50;
 
     static CsvFormat of(Path file) throws IOException {
@@ -82,7 +86,7 @@ record CsvFormat(Charset charset, int mark, int lead, char separator) {
         try (Reader in = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8.newDecoder())) {
             char[] buffer = new char[HEAD_BYTES];
             while (in.read(buffer) >= 0) {
-                // Only checks that the whole file decodes.
+                // Discard the text: this loop only checks that the whole file is valid UTF-8.
             }
             return true;
         } catch (CharacterCodingException e) {
@@ -107,7 +111,10 @@ record CsvFormat(Charset charset, int mark, int lead, char separator) {
         return best;
     }
 
-    /** Scores a separator by the first row's cell count. Equal cell counts in all rows outweigh any cell count. */
+    /**
+     * Returns a score for how well the separator of {@code form} fits the file; higher is better. The score is the
+     * first row's cell count, plus a large bonus if all sampled rows have that many cells.
+     */
     private static int cells(Path file, CsvFormat form) throws IOException {
         try (Reader in = form.open(file)) {
             CsvReader rows = new CsvReader(in, form.separator);

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code .import}: imports a CSV file into a table atomically. By default, the first row names the columns. Cells are
- * imported as text without conversion, so 007, 1,50 and 01/02/2024 stay as they are.
+ * The SQL shell's {@code .import} command: imports a CSV file into a table atomically. By default, the first row names
+ * the columns. Cells are imported as text without conversion, so values such as "007", "1,50" and "01/02/2024" stay as
+ * they are.
  */
 final class CsvImport {
     /** The maximum number of rows per JDBC batch. */
@@ -36,7 +37,8 @@ final class CsvImport {
     /**
      * Creates the importer.
      *
-     * @param transactionBytesMax see {@link Database#transactionBytesMax}
+     * @param transactionBytesMax the size in bytes of the largest file to import in one transaction; a larger file goes
+     *     through a staging table
      */
     CsvImport(Connection connection, long transactionBytesMax) {
         this.connection = connection;
@@ -83,7 +85,7 @@ final class CsvImport {
 
     /** Runs the import and returns a summary for the user. */
     String run(List<String> arguments) throws SQLException, IOException {
-        cancelled.set(false); // an earlier cancel does not apply
+        cancelled.set(false); // ignore a cancellation that arrived before this import started
         Options wish = Options.of(arguments);
         CsvFormat form = CsvFormat.of(wish.file);
         try (Reader in = form.open(wish.file)) {
@@ -163,7 +165,8 @@ final class CsvImport {
     private String viaStagingTable(Content content, boolean exists) throws SQLException, IOException {
         String table = Names.quoted(content.wish.table);
         String meanwhile = "import into " + content.wish.table;
-        execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile)); // left over from a killed import
+        // an import that was killed may have left its staging table behind
+        execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile));
         create(meanwhile, content.columns);
         boolean done = false;
         try {
@@ -250,7 +253,9 @@ final class CsvImport {
         return row;
     }
 
-    /** Returns the column names in a header row. Trailing empty cells, which spreadsheets often add, are dropped. */
+    /**
+     * Returns the column names in a CSV header row. Trailing empty cells, which spreadsheets often add, are dropped.
+     */
     private static List<String> names(CsvRow header) {
         List<String> names = header.cells().stream()
                 .map(cell -> cell == null ? "" : cell.strip())
@@ -302,7 +307,7 @@ final class CsvImport {
                 + Stream.generate(() -> "?").limit(columns.size()).collect(Collectors.joining(", ")) + ")";
     }
 
-    /** Adds a row to the batch and returns its length in characters. */
+    /** Adds a CSV row to the JDBC batch of {@code insert}, and returns the row's length in characters. */
     private static int add(PreparedStatement insert, CsvRow row, List<String> columns, int header) throws SQLException {
         List<@Nullable String> cells = row.cells();
         for (int i = columns.size(); i < cells.size(); i++) {

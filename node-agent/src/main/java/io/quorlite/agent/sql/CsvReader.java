@@ -53,7 +53,10 @@ final class CsvReader {
         return new CsvRow(start, cells);
     }
 
-    /** Reads an unquoted cell that starts with {@code next}, and returns the terminating character. */
+    /**
+     * Reads an unquoted cell whose first character is {@code next} into {@code cell}. Returns the character that ended
+     * it: a separator, a line break, or -1 at the end of the file.
+     */
     private int plain(StringBuilder cell, int next) throws IOException {
         int c = next;
         while (c != separator && !isEnd(c)) {

@@ -5,10 +5,10 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * A shell command that starts with a dot.
+ * A command of the SQL shell that starts with a dot, such as {@code .tables}, as in the {@code sqlite3} shell.
  *
  * @param name the name without the dot
- * @param arguments the argument synopsis for the help
+ * @param arguments the argument synopsis that {@code .help} shows
  */
 public record DotCommand(String name, String arguments, String description, Action action) {
     /** The implementation of a dot command. */

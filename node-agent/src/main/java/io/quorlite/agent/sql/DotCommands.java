@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The shell's dot commands: the built-in ones and those that the database adds. */
+/**
+ * The SQL shell's commands that start with a dot, such as {@code .tables}: the built-in ones and those that the
+ * {@link Database} adds.
+ */
 final class DotCommands {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
 
@@ -38,7 +41,7 @@ final class DotCommands {
         });
     }
 
-    /** Cancels the running command. May be called from any thread. */
+    /** Cancels a running {@code .import} command. May be called from any thread. */
     void cancel() {
         csvImport.cancel();
     }

@@ -4,7 +4,10 @@ import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes each cell on its own line without truncation, which suits long values. */
+/**
+ * Writes query results for the SQL shell's {@code line} mode: one {@code column = value} line per cell, without
+ * truncation, which suits long values.
+ */
 final class LineWriter implements RowsWriter {
     private final PrintWriter out;
     private List<String> columns = List.of();

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** The output formats of the shell. */
+/** The formats in which the SQL shell prints query results. */
 public enum Mode {
     TABLE,
     CSV,

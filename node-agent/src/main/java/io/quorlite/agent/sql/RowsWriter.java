@@ -3,7 +3,7 @@ package io.quorlite.agent.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the rows of one result as they arrive. Not thread-safe. */
+/** Prints the rows of one query result, in one of the SQL shell's output formats, as they arrive. Not thread-safe. */
 interface RowsWriter {
     /**
      * Starts a result.

@@ -30,9 +30,10 @@ public final class Shell {
     private boolean oneLine;
 
     /**
-     * Creates a shell.
+     * Creates an SQL shell.
      *
-     * @param unread reports whether the reader of {@code out} has gone, so that output can stop
+     * @param unread returns true if {@code out} is a pipe that its reader has closed; the shell then stops printing
+     *     rows
      */
     public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier unread) {
         this.database = database;
@@ -55,7 +56,10 @@ public final class Shell {
         run(new BufferedReader(script));
     }
 
-    /** Runs the statements of a command-line argument, stopping at the first failure. */
+    /**
+     * Runs the SQL statements and dot commands in {@code text}, the value of the {@code -c} option. Stops at the first
+     * failure.
+     */
     public void run(String text) throws IOException {
         oneLine = !text.strip().contains("\n");
         run(new BufferedReader(new StringReader(text)));
@@ -79,9 +83,9 @@ public final class Shell {
     /** A source of interactive input. */
     public interface Prompt {
         /**
-         * Reads input.
+         * Reads the user's next input at the prompt.
          *
-         * @param unfinished whether the input continues a statement
+         * @param unfinished whether the input continues an incomplete SQL statement
          * @return one or more lines, or null at the end of input
          */
         @Nullable String read(boolean unfinished) throws IOException;
@@ -111,8 +115,8 @@ public final class Shell {
     }
 
     /**
-     * Returns whether the line is {@code quit}, {@code exit} or {@code help} without the dot, as other shells accept
-     * them.
+     * Returns whether the line is {@code quit}, {@code exit} or {@code help} without a leading dot. The interactive
+     * shell accepts these forms because other SQL shells do.
      */
     static boolean isBareCommand(String line) {
         return BARE_COMMANDS.matcher(line).matches();
@@ -132,7 +136,8 @@ public final class Shell {
         try {
             String said = commands.run(line);
             if (!said.isEmpty()) {
-                out.print(CellText.visible(said, true) + '\n'); // names may come from untrusted files
+                // escape control characters: table and column names may come from untrusted files
+                out.print(CellText.visible(said, true) + '\n');
             }
             out.flush();
         } catch (SQLException | IOException | StorageException | AgentException e) {
@@ -152,7 +157,8 @@ public final class Shell {
     }
 
     private AgentException refusal(Exception failure) {
-        AgentException reason = database.takeAbortReason(); // SQLite reports only an interrupt
+        // if the database aborted the statement, SQLite's own error says only "interrupted"
+        AgentException reason = database.takeAbortReason();
         if (reason != null) {
             return reason;
         }
@@ -160,13 +166,13 @@ public final class Shell {
     }
 
     /**
-     * Adds the line number to an error and escapes its text.
+     * Returns the error with the script's line number prepended, and with control characters escaped for the terminal.
      *
      * @param line the line number, or 0 if it is unknown
      */
     private AgentException at(int line, AgentException failure) {
         String place = line == 0 || oneLine ? "" : "line " + line + ": ";
-        return new AgentException( // the text may contain untrusted names
+        return new AgentException( // the error text may contain table or column names from untrusted files
                 failure.exitCode(),
                 failure.code(),
                 CellText.visible(place + failure.getMessage(), true),

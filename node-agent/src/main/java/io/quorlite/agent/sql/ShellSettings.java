@@ -1,10 +1,10 @@
 package io.quorlite.agent.sql;
 
 /**
- * The output settings of a shell.
+ * The output settings of the SQL shell.
  *
  * @param headers whether to print column names, in modes that have a header line
- * @param cellWidth the number of characters shown per table cell, or 0 for all
+ * @param cellWidth the maximum number of characters shown per table cell, or 0 for no limit
  * @param lineWidth the terminal width that tables are fitted to, or 0 for no limit
  * @param terminal whether the output goes to a terminal
  * @param ellipsis the marker for truncated text
@@ -28,9 +28,10 @@ public record ShellSettings(
     }
 
     /**
-     * Returns a copy with the terminal flag set.
+     * Returns a copy of these settings that records whether the output goes to a terminal, where control characters
+     * must be escaped.
      *
-     * @param shown whether the output goes to a terminal, although the shell is not interactive
+     * @param shown whether the output goes to a terminal, which is possible even if the input is a script
      */
     public ShellSettings onTerminal(boolean shown) {
         return new ShellSettings(mode, headers, cellWidth, lineWidth, shown, ellipsis);

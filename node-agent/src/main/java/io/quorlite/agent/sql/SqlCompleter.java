@@ -84,11 +84,12 @@ final class SqlCompleter implements Completer {
             StatementReader words = new StatementReader();
             words.add(text);
             List<String> named = tables.stream().filter(words::mentions).toList();
-            for (String table : named.isEmpty() ? tables : named) { // columns are typed before FROM
+            for (String table : named.isEmpty() ? tables : named) {
+                // if no table is named yet, offer all columns: users type them before FROM
                 proposals.addAll(catalog.columns(table));
             }
         } catch (SQLException e) {
-            // Offer the candidates found so far.
+            // The schema cannot be read, so offer only the completions found so far.
         }
         boolean small = !begun.isEmpty() && Character.isLowerCase(begun.charAt(0));
         KEYWORDS.forEach(word -> proposals.add(small ? word.toLowerCase(Locale.ROOT) : word));

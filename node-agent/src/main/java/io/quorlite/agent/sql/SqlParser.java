@@ -4,7 +4,10 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.impl.DefaultParser;
 
-/** Tells the line editor how to split words, and whether Enter continues a statement or runs it. */
+/**
+ * Tells JLine, the SQL shell's line editor, how to split input into words, and whether Enter runs a statement or
+ * continues it on a new line.
+ */
 final class SqlParser extends DefaultParser {
     private static final String BETWEEN_WORDS = "(),;=<>+-*/%|.\"'`[]";
 
@@ -14,8 +17,8 @@ final class SqlParser extends DefaultParser {
     }
 
     /**
-     * Returns whether a character separates words. A dot does, except at the start of the line, where it begins a dot
-     * command.
+     * Returns whether a character separates words for Tab completion. A dot does, except at the start of the line,
+     * where it begins a shell command such as {@code .tables}.
      */
     @Override
     public boolean isDelimiterChar(CharSequence buffer, int at) {

@@ -19,7 +19,8 @@ final class StatementReader {
     private static final char COMMENT = '*';
 
     /**
-     * The number of leading words that can identify a trigger, as in {@code EXPLAIN QUERY PLAN CREATE TEMP TRIGGER}.
+     * The number of words at the start of a statement that are examined to detect CREATE TRIGGER. The longest form has
+     * six: {@code EXPLAIN QUERY PLAN CREATE TEMP TRIGGER}.
      */
     private static final int TRIGGER_WORDS = 6;
 
@@ -32,8 +33,8 @@ final class StatementReader {
     private char previous = NONE;
     private boolean begun;
     private boolean trigger;
-    private boolean afterSemicolon; // just after a semicolon in a trigger body
-    private boolean ended; // just after "; END" in a trigger body
+    private boolean afterSemicolon; // the last token was a semicolon inside a trigger body
+    private boolean ended; // the last tokens were "; END", so the next semicolon ends the trigger
     private int line;
     private int start;
 
@@ -51,7 +52,9 @@ final class StatementReader {
         return complete.poll();
     }
 
-    /** Returns whether the unfinished statement contains the identifier. */
+    /**
+     * Returns whether the incomplete statement that is being read contains the identifier {@code name}, ignoring case.
+     */
     boolean mentions(String name) {
         return words.contains(name.toLowerCase(Locale.ROOT));
     }
@@ -99,7 +102,7 @@ final class StatementReader {
             inside = LINE_COMMENT;
         } else if (c == '*' && before == '/') {
             inside = COMMENT;
-            previous = NONE; // so that a slash right after the opener does not close it
+            previous = NONE; // forget the asterisk, so that a slash right after it does not close the comment
         } else if (Character.isLetterOrDigit(c) || c == '_' || c == '$') {
             begin();
             word.append(c);
@@ -127,7 +130,8 @@ final class StatementReader {
     }
 
     private void symbol(char c) {
-        if (Character.isWhitespace(c) || c == '-' || c == '/') { // these may start a comment
+        if (Character.isWhitespace(c) || c == '-' || c == '/') {
+            // a dash or slash may start a comment, so it does not count as the start of a statement
             return;
         }
         if (c == ';') {

@@ -24,9 +24,9 @@ final class StatementRunner {
     private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
 
     /**
-     * Creates the runner.
+     * Creates a runner that prints results to {@code out}.
      *
-     * @param outputClosed reports whether the reader of {@code out} has gone
+     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed
      */
     StatementRunner(Database database, PrintWriter out, BooleanSupplier outputClosed) {
         this.database = database;
@@ -35,9 +35,9 @@ final class StatementRunner {
     }
 
     /**
-     * Runs one statement.
+     * Runs one SQL statement and prints its result rows.
      *
-     * @param told whether to print the number of returned or changed rows
+     * @param told whether to also print the number of returned or changed rows
      */
     void run(ShellStatement sql, ShellSettings settings, boolean told) throws SQLException, IOException {
         database.prepare(sql.words());

@@ -8,8 +8,8 @@ import org.jline.utils.WCWidth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes rows as an aligned table, one line per row. Column widths are measured on the first rows; a wider cell later
- * shifts only its own line.
+ * Writes query results as an aligned table, one line per row. Column widths are computed from the first rows; a wider
+ * cell in a later row misaligns only that row.
  */
 final class TableWriter implements RowsWriter {
     static final String NULL = "NULL";
@@ -22,7 +22,7 @@ final class TableWriter implements RowsWriter {
     /** The minimum width to which a column is shrunk to fit the terminal. */
     private static final int NARROWEST = 12;
 
-    /** A column is not shrunk below the length of its name, up to this length. */
+    /** The longest column name, in characters, that stays untruncated when columns are narrowed to fit the terminal. */
     private static final int NAME_MAX = 20;
 
     private final PrintWriter out;
@@ -76,7 +76,8 @@ final class TableWriter implements RowsWriter {
             return CellText.visible(CellText.of(cell), false);
         }
         String text = cell instanceof String whole
-                ? whole.substring(0, Math.min(whole.length(), max + 1)) // avoid escaping a huge value for one line
+                // truncate first, to avoid escaping a huge value that is mostly not shown
+                ? whole.substring(0, Math.min(whole.length(), max + 1))
                 : CellText.of(cell);
         String shown = CellText.visible(text, false);
         if (shown.length() <= max) {
@@ -140,7 +141,7 @@ final class TableWriter implements RowsWriter {
         }
         cut = true;
         int end = 0;
-        int taken = 1; // for the ellipsis
+        int taken = 1; // reserve one terminal column for the ellipsis
         while (taken + width(Character.toString(text.codePointAt(end))) <= places) {
             taken += width(Character.toString(text.codePointAt(end)));
             end = text.offsetByCodePoints(end, 1);

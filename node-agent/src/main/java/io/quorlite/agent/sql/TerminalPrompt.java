@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
 public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
     private static final int HISTORY_MAX = 5_000;
 
-    /** The input that is returned after Ctrl-C discards the line. */
+    /** The empty input that {@code read} returns if the user discards the current line with Ctrl-C. */
     private static final String DROPPED = "";
 
     /**
-     * The limit of consecutive terminal failures. Occasional ones are expected, because Ctrl-C also kills any
-     * {@code stty} process that the line editor is running.
+     * The number of consecutive terminal I/O errors after which the prompt gives up. Occasional errors are expected,
+     * because Ctrl-C also kills any {@code stty} subprocess that JLine, the line editor, is running.
      */
     private static final int FAILURES_MAX = 20;
 
     private static final Size DEFAULT_SIZE = Size.of(80, 24);
 
-    /** The line editor's logger, which is silenced because its warnings are useless to users. */
+    /** The logger of JLine, the line editor. It is turned off because its warnings are useless to users. */
     private static final Logger EDITOR = Logger.getLogger("org.jline");
 
     private final Terminal terminal;
@@ -69,12 +69,15 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
 
     private static TerminalPrompt ready(Shell shell, String prompt, Path history) throws IOException {
         EDITOR.setLevel(Level.OFF);
-        // JLine restores this handler between its own. With the default handler, Ctrl-C would exit the JVM then.
+        // JLine reinstates this SIGINT handler whenever its own is not installed. With the JVM's default handler,
+        // Ctrl-C at such a moment would exit the shell.
         var unused = sun.misc.Signal.handle(new sun.misc.Signal("INT"), signal -> cancel(shell));
         Terminal terminal = TerminalBuilder.builder()
                 .system(true)
                 .provider(TerminalBuilder.PROP_PROVIDER_EXEC)
-                .graphemeCluster(false) // its terminal query could mix into the input on a slow line
+                // detecting grapheme support queries the terminal, and on a slow connection the reply could appear as
+                // user input
+                .graphemeCluster(false)
                 .build();
         if (terminal.getColumns() == 0) { // serial consoles report no size
             terminal.setSize(DEFAULT_SIZE);
@@ -103,13 +106,13 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             shell.cancel();
         } catch (SQLException e) {
-            // The statement has just finished.
+            // The statement has just finished, so there is nothing to cancel.
         }
     }
 
     /**
-     * Creates the history file if necessary. Returns false if it is not writable, and the shell then keeps no history
-     * file.
+     * Creates the command history file if necessary, and returns whether it is writable. If it is not, the shell does
+     * not save its history.
      */
     private static boolean prepared(Path history) {
         try {
@@ -153,7 +156,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             terminal.setAttributes(originalAttributes);
         } catch (IOError e) {
-            // Retried after the next failure.
+            // The next terminal error triggers another attempt to restore the attributes.
         }
     }
 
@@ -162,7 +165,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
         try {
             width = terminal.getColumns();
         } catch (IOError e) {
-            // Keep the previous width.
+            // The terminal's size cannot be read, so keep the last known width.
         }
         return width;
     }

@@ -1,6 +1,9 @@
 package io.quorlite.agent.sysinfo;
 
-/** The result of one host check. */
+/**
+ * The result of one preflight check of a host or an upgrade: the measured value, a verdict, and advice if the check did
+ * not pass.
+ */
 public record Finding(String name, String value, Verdict verdict, String advice) {
     public enum Verdict {
         PASS,

@@ -54,8 +54,8 @@ public final class HostChecks {
     }
 
     /**
-     * Creates the checks that run before a node starts. A slow fsync is only a warning here, because other work may
-     * have kept the disk busy during the one measurement.
+     * Creates the preflight checks for commands that are about to start a new node. Here a slow fsync gives a warning
+     * instead of a failure, because other I/O may have skewed the single measurement.
      */
     public static HostChecks beforeStart(Path directory, List<Port> ports) {
         return new HostChecks(directory, ports, false, true);
@@ -212,7 +212,10 @@ public final class HostChecks {
         }
     }
 
-    /** Rates a 99th-percentile fsync latency given in milliseconds. */
+    /**
+     * Returns the fsync check's result for a 99th-percentile latency in milliseconds: a warning above 10 ms, and
+     * normally a failure above 100 ms.
+     */
     Finding fsync(double millis) {
         String value = String.format(Locale.ROOT, "p99 %.1f ms", millis);
         if (millis > FSYNC_REJECT_MILLIS) {

@@ -52,8 +52,9 @@ final class PortHolder {
     }
 
     /**
-     * Returns the listening sockets in a {@code /proc/net} table that conflict with {@code wanted}. The table's columns
-     * are number, local address, remote address, state and, in tenth place, the socket's inode.
+     * Returns the listening sockets in {@code /proc/net/tcp} or {@code tcp6} whose address conflicts with
+     * {@code wanted}, each as {@code socket:[INODE]}. The file's first columns are slot number, local address, remote
+     * address and state; the tenth is the socket's inode.
      */
     private static Set<String> sockets(Path table, InetSocketAddress wanted) {
         Set<String> sockets = new HashSet<>();
@@ -73,7 +74,10 @@ final class PortHolder {
         return sockets;
     }
 
-    /** Parses {@code 0100007F:094B}: the kernel prints each 32-bit word of the address in the host's byte order. */
+    /**
+     * Parses the IP address in an address column of {@code /proc/net/tcp}, such as {@code 0100007F:094B} for
+     * 127.0.0.1:2379. The kernel prints each 32-bit word of the address in the host's byte order.
+     */
     private static InetAddress address(String column) throws UnknownHostException {
         int digits = column.indexOf(':');
         ByteBuffer bytes = ByteBuffer.allocate(digits / 2).order(ByteOrder.nativeOrder());

@@ -10,7 +10,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** Writes key versions to an SQL table. Not thread-safe. */
+/**
+ * Inserts revisions of etcd keys as rows into a local SQLite table, which {@code sql --kv} then queries. Not
+ * thread-safe.
+ */
 final class CopiedRows implements KeySource.Visitor, AutoCloseable {
     private final PreparedStatement insert;
     private final PreparedStatement delete;
@@ -25,7 +28,10 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
         this.copying = copying;
     }
 
-    /** Creates a writer for a table with unique keys, in which each version replaces the previous one. */
+    /**
+     * Creates a writer that keeps only the newest version of each etcd key: a later version replaces the key's row, and
+     * a deletion removes it. The table must have a unique index on the key.
+     */
     static CopiedRows newestOf(Connection connection, String table, CopyTracker copying) throws SQLException {
         return new CopiedRows(connection, table, true, copying);
     }
@@ -66,7 +72,7 @@ final class CopiedRows implements KeySource.Visitor, AutoCloseable {
 
     /**
      * Binds bytes as TEXT if they are valid UTF-8, so that they can be displayed, compared and searched, and otherwise
-     * as a BLOB. Data with a NUL byte is a BLOB, because SQLite treats NUL as the end of a text.
+     * as a BLOB. Data with a NUL byte is bound as a BLOB, because SQLite treats NUL as the end of a string.
      */
     private static void set(PreparedStatement statement, int index, Bytes bytes) throws SQLException {
         byte[] array = bytes.unsafeArray();

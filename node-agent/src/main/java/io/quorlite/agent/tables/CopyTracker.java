@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Tracks a running copy of keys: reports progress, and aborts the copy if disk space runs low or it is cancelled. Only
- * {@code cancel} may be called from another thread.
+ * Tracks the copying of etcd keys into local SQL tables: reports progress, and aborts the copy if disk space runs low
+ * or the user cancels it. Only {@code cancel} may be called from another thread.
  */
 final class CopyTracker {
     /** The number of copied bytes between disk space checks. */
@@ -47,7 +47,7 @@ final class CopyTracker {
         keys = 0;
         bytes = 0;
         bytesAtLastCheck = 0;
-        cancelled.set(false); // an earlier cancel does not apply
+        cancelled.set(false); // ignore a cancellation that arrived before this copy started
     }
 
     void end() {

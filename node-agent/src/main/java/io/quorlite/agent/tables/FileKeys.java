@@ -6,7 +6,7 @@ import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The keys in a database file that is not in use: a backup, or a copy of a stopped node's database. */
+/** Reads etcd keys from a database file that no node is using: a backup, or a copy of a stopped node's database. */
 public final class FileKeys implements KeySource {
     private final StoreFileReader file;
     private final Bytes prefix;

@@ -3,10 +3,13 @@ package io.quorlite.agent.tables;
 import io.quorlite.mvcc.KeyValue;
 import java.io.IOException;
 
-/** A read-only source of keys and their history. Not thread-safe. */
+/**
+ * A read-only source of etcd keys and their history for {@code sql --kv}: a running node or a database file. Not
+ * thread-safe.
+ */
 public interface KeySource extends AutoCloseable {
     /**
-     * The revisions that are available.
+     * The range of revisions that can be read from a key source.
      *
      * @param revision the current revision
      * @param compacted the compaction revision; earlier changes are gone, but the keys at this revision can still be
@@ -20,8 +23,8 @@ public interface KeySource extends AutoCloseable {
         void version(KeyValue kv) throws IOException;
 
         /**
-         * Checks for cancellation, and throws if the copy was cancelled. Called periodically, even while no versions
-         * are delivered.
+         * Throws if the user has cancelled the copying of keys. The source calls this periodically, even while it finds
+         * no matching keys.
          */
         default void checkCancelled() {}
     }

@@ -20,23 +20,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space as tables of a private SQLite database, which disappears with its connection even after a crash.
+ * Presents the etcd keys as the SQL tables {@code kv} and {@code history} for {@code sql --kv}. They are stored in a
+ * temporary SQLite database of the CLI process, which disappears with its connection even after a crash.
  *
- * <p>The keys are copied rather than queried in place. A statement may take minutes: on the node's file it would block
- * WAL resets for that long, and inside the node it would take its CPU. The node serves the copy in small pages. A table
- * is copied when a statement first uses it, and later statements fetch only the changes.
+ * <p>The keys are copied rather than queried in place, because a statement may take minutes: reading the node's file
+ * would block its WAL from being reset for that long, and running inside the node would use its CPU. The node sends the
+ * keys in small pages. A table is copied when a statement first uses it, and later statements fetch only the changes.
  */
 public final class KeyTables implements Database {
     /**
-     * The URL of a temporary database. SQLite keeps it in memory while it is small, and then in an unlinked file in the
-     * directory of {@link ScratchSpace}.
+     * The JDBC URL of a temporary SQLite database. SQLite keeps it in memory while it is small, and then in an already
+     * deleted file in its temporary directory, which {@link ScratchSpace} monitors.
      */
     private static final String PRIVATE = "jdbc:sqlite:file:?mode=rwc";
 
     private static final String KV = "kv";
     private static final String HISTORY = "history";
 
-    /** The number of attempts at a copy that is interrupted by a compaction. */
+    /** The maximum number of attempts to copy the keys if the revision being read is compacted during the copy. */
     private static final int ATTEMPTS = 3;
 
     private static final String COLUMNS = "key, value, create_revision, mod_revision, version, lease";
@@ -49,7 +50,10 @@ public final class KeyTables implements Database {
             "CREATE TABLE store.versions (" + COLUMNS + ")",
             "CREATE INDEX store.versions_key ON versions (key, mod_revision)");
 
-    /** The definition of the {@code kv} view, which {@code .schema} shows verbatim. */
+    /**
+     * The definition of the {@code kv} view. Its SQL comments are written for users, because the shell's
+     * {@code .schema} command shows this text verbatim.
+     */
     private static final String KV_VIEW = """
         CREATE TEMP VIEW kv AS SELECT
           key,
@@ -84,7 +88,8 @@ public final class KeyTables implements Database {
     private final CopyTracker copying;
     private final SpaceGuard guard;
     /**
-     * The tables that the user's views and triggers refer to. Any statement may use them, so they are always refreshed.
+     * The key tables ({@code kv}, {@code history}) to which the user's views and triggers refer. A statement can use
+     * such a table without naming it, so these tables are refreshed before every statement.
      */
     private final Set<String> named = new HashSet<>();
 
@@ -99,7 +104,7 @@ public final class KeyTables implements Database {
         this.guard = SpaceGuard.on(connection, room::require);
     }
 
-    /** A listener for the progress of a copy. */
+    /** A listener for the progress of copying etcd keys into the local SQL tables. */
     public interface Progress {
         void copied(long keys, long bytes);
 
@@ -107,7 +112,7 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * Creates the tables.
+     * Creates the temporary database with the {@code kv} and {@code history} tables, which are filled on first use.
      *
      * @param source the source of the keys, which is closed with the tables
      * @param revision the revision that {@code kv} shows, or 0 for the current revision at each statement
@@ -135,7 +140,7 @@ public final class KeyTables implements Database {
 
     @Override
     public void prepare(List<String> names) throws SQLException, IOException {
-        var unused = guard.takeAbortReason(); // discard a stale reason
+        var unused = guard.takeAbortReason(); // discard the low-disk-space error of an earlier statement
         requireTemporary(names);
         boolean definition = names.contains("view") || names.contains("trigger");
         Set<String> wanted = new HashSet<>(named);
@@ -149,8 +154,9 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * Rejects a non-temporary view or trigger on the keys. SQLite would accept it, but only temporary objects can refer
-     * to the temporary views {@code kv} and {@code history}.
+     * Throws if the statement creates a non-temporary view or trigger that mentions {@code kv} or {@code history}.
+     * SQLite would accept the statement, but the result would not work: those two are temporary views, to which only
+     * temporary objects can refer.
      */
     private static void requireTemporary(List<String> names) {
         String kind = names.size() > 1 && names.get(0).equals("create") ? names.get(1) : "";
@@ -239,8 +245,9 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * Copies the history. A full copy starts with the keys as of the last compaction, because their earlier changes are
-     * gone.
+     * Copies key revisions into the {@code history} table: only those after revision {@code loaded} if {@code goesOn}
+     * is set, otherwise all. A full copy starts with each key's version at the compaction revision, because earlier
+     * changes are gone.
      */
     private void copyHistory(long loaded, Extent extent, boolean goesOn)
             throws SQLException, IOException, CompactedException {
@@ -268,8 +275,9 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * Returns the revision up to which a table is loaded, or 0. It is stored in the database, so that it stays correct
-     * after a rollback.
+     * Returns the etcd revision up to which the {@code kv} or {@code history} table has been copied, or 0 if it has not
+     * been copied. This number is stored in the same SQLite database, so that a rollback reverts it together with the
+     * rows.
      */
     private long loaded(String table) throws SQLException {
         try (PreparedStatement statement =

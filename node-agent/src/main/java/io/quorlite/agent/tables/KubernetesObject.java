@@ -40,8 +40,8 @@ final class KubernetesObject {
     }
 
     /**
-     * Returns whether the text is valid JSON. One malformed value would make SQLite's JSON functions abort the
-     * statement.
+     * Returns whether the text is valid JSON. Malformed JSON must not reach SQLite's JSON functions, because one bad
+     * value would abort the whole query.
      */
     private static boolean isJson(String text) {
         try (JsonReader json = new JsonReader(new StringReader(text))) {
@@ -72,7 +72,10 @@ final class KubernetesObject {
         }
     }
 
-    /** Decodes {@code runtime.Unknown}, which wraps the type and the object's message. */
+    /**
+     * Decodes Kubernetes' protobuf envelope {@code runtime.Unknown}, and returns the {@code apiVersion}, {@code kind}
+     * and {@code metadata} of the object in it.
+     */
     private static JsonObject envelope(ProtoFields unknown) throws MalformedException {
         JsonObject object = new JsonObject();
         while (unknown.next()) {
@@ -91,7 +94,10 @@ final class KubernetesObject {
         return object;
     }
 
-    /** Decodes {@code meta.v1.ObjectMeta}, the first field of every stored type. */
+    /**
+     * Decodes Kubernetes' {@code meta.v1.ObjectMeta} protobuf message, which is the first field of every stored object,
+     * into JSON.
+     */
     private static JsonObject metadata(ProtoFields meta) throws MalformedException {
         JsonObject metadata = new JsonObject();
         while (meta.next()) {
@@ -152,7 +158,10 @@ final class KubernetesObject {
         return metadata.getAsJsonArray(name);
     }
 
-    /** Decodes a {@code managedFields} entry, without its field set. */
+    /**
+     * Decodes one entry of a Kubernetes object's {@code metadata.managedFields} into JSON, omitting its list of fields
+     * ({@code fieldsV1}).
+     */
     private static JsonObject change(ProtoFields entry) throws MalformedException {
         JsonObject change = new JsonObject();
         while (entry.next()) {

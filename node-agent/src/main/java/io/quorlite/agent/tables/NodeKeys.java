@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** The keys of a running local or remote node, read page by page through its admin API. */
+/** Reads the etcd keys of a running local or remote node, page by page through its admin API. */
 public final class NodeKeys implements KeySource {
-    /** A sanity limit for a page. A page normally has 1 MiB plus the size of its last row. */
+    /**
+     * The largest admin API response with a page of keys that is accepted, in bytes. It is only a sanity check: a page
+     * normally has at most 1 MiB plus the size of its last row.
+     */
     private static final int PAGE_BYTES_MAX = 128 << 20;
 
     private final AdminClient node;

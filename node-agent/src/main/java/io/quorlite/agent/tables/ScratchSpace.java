@@ -12,13 +12,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The scratch directory for copies, and the free space to leave on its disk. A node may be writing to the same disk, so
- * it must never be filled.
+ * The temporary directory in which the {@code sql} command stores copied data, and the number of bytes to keep free on
+ * its disk. The disk must never be filled, because a node may be using it too.
  */
 public record ScratchSpace(Path directory, long spareBytes) {
     private static final long SPARE_BYTES = 1L << 30;
 
-    /** The divisor that caps the spare space at a tenth of a small disk. */
+    /** Limits the space to keep free to one tenth of the disk's size, so that a small disk remains usable. */
     private static final int SPARE_SHARE = 10;
 
     /** Returns the scratch space in SQLite's directory for temporary files. */
@@ -49,7 +49,7 @@ public record ScratchSpace(Path directory, long spareBytes) {
     }
 
     /**
-     * Checks that the spare space is still free.
+     * Checks that the temporary directory's disk still has the minimum free space.
      *
      * @throws AgentException if the disk is almost full
      */

@@ -14,10 +14,16 @@ import org.sqlite.ProgressHandler;
  * thread-safe.
  */
 final class SpaceGuard extends ProgressHandler {
-    /** The number of SQLite VM instructions between callbacks. That is a few dozen rows, which may be large. */
+    /**
+     * The number of SQLite VM instructions between calls of this progress handler. It is small, about a few dozen rows,
+     * because even that many large rows can use much disk space.
+     */
     private static final int STEPS = 1_000;
 
-    /** The minimum interval between disk checks, which cost more than {@link #STEPS} instructions. */
+    /**
+     * The minimum interval between checks of the free disk space. Checking on every progress callback would cost more
+     * than the {@link #STEPS} SQLite instructions between callbacks.
+     */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final SpaceCheck room;
@@ -59,7 +65,10 @@ final class SpaceGuard extends ProgressHandler {
         }
     }
 
-    /** Returns and clears the reason why a statement was aborted, or returns null if none was. */
+    /**
+     * Returns and clears the disk space error for which this handler aborted an SQL statement, or returns null if it
+     * has aborted none.
+     */
     @Nullable AgentException takeAbortReason() {
         AgentException taken = refusal;
         refusal = null;
