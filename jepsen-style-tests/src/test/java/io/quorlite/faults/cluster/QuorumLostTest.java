@@ -114,7 +114,9 @@ class QuorumLostTest {
                         "node n2 started",
                         "To add each other node again, run here: node-agent add-node --data-dir " + n2.directory()
                                 + "; then: [on that node] node-agent join --reset <token>")
-                .contains("n1 at 127.", "n3 at " + n3.address() + ":  node-agent stop; node-agent reset --yes");
+                .contains(
+                        "[on n1 at 127.",
+                        "[on n3 at " + n3.address() + "] node-agent stop; [on n3] node-agent reset --yes");
         assertThat(asideOf(n2.pki(""), "old-")).as("old certificates").hasSize(1);
         n2.forgetChannel();
     }

@@ -10,7 +10,8 @@ final class GlobalOptions {
             names = "--data-dir",
             paramLabel = "DIR",
             description = "The node's data directory (default: /var/lib/node-agent for root, else"
-                    + " ~/.local/share/node-agent).")
+                    + " ~/.local/share/node-agent; ./data for 'run'). If the default directory has no node, commands"
+                    + " for an existing node use ./data, provided that you are running a node there.")
     @Nullable Path dataDirectory;
 
     @Option(

@@ -60,7 +60,12 @@ final class JoinCommand extends AgentCommand {
     final ConfigOptions options = new ConfigOptions();
 
     /** The join token. The shell splits it into several arguments if it was pasted with spaces or line breaks. */
-    @Parameters(arity = "0..*", paramLabel = "TOKEN", description = "The join token that add-node printed.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "TOKEN",
+            description = "The join token that add-node printed, or - to read it from standard input. Several"
+                    + " arguments are concatenated into one token, in case pasting split it. Omit it with"
+                    + " --token-file.")
     List<String> token = new ArrayList<>();
 
     @Option(

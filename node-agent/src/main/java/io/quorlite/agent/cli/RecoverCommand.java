@@ -313,10 +313,10 @@ final class RecoverCommand extends GroupCommand {
                             + " (add --data-dir if it is not the default):");
             for (Member member : leftBehind) {
                 text.append("\n  ")
-                        .append(member.name())
-                        .append(" at ")
-                        .append(member.peerAddress().host())
-                        .append(":  node-agent stop; node-agent reset --yes");
+                        .append(Suggestion.on(
+                                member.name() + " at " + member.peerAddress().host(), "stop"))
+                        .append("; ")
+                        .append(Suggestion.on(member.name(), "reset --yes"));
             }
             return text.toString();
         }
