@@ -28,8 +28,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures delivering one 256-byte event from the watch hub through the encoder to every watcher's stream. Results are
- * per event, for all watchers together.
+ * Measures delivering one 256-byte event from the {@link WatchHub}, which dispatches events to watches, through the
+ * encoder to every watcher's stream. Results are per event, for all watchers together.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

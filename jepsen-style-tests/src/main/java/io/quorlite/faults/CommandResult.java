@@ -12,7 +12,10 @@ import java.util.Set;
 public record CommandResult(int exitCode, String out, String err) {
     private static final long SECONDS_MAX = 180;
 
-    /** The exit codes for an unreachable node, a missing leader and a timeout. */
+    /**
+     * The exit codes of {@code node-agent} that mean the cluster gave no result: unreachable node, no leader, and
+     * timeout.
+     */
     private static final Set<Integer> NO_RESULT = Set.of(3, 4, 8);
 
     public static CommandResult run(Path launcher, Path folder, String... arguments)
@@ -21,7 +24,7 @@ public record CommandResult(int exitCode, String out, String err) {
     }
 
     /**
-     * Checks the exit code, and returns this command.
+     * Checks that the command exited with {@code expected}, and returns this result.
      *
      * @param context the text that a failure shows before the command's output
      * @throws InconclusiveError if the command unexpectedly got no result from the cluster

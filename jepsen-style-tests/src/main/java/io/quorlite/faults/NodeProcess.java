@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that runs in its own process, started through the launcher. By default its data and logs share one folder. Not
- * thread-safe.
+ * A Quorlite node that runs in its own process, started through the {@code node-agent} launcher script. By default its
+ * data and logs share one folder. Not thread-safe.
  */
 public final class NodeProcess implements AutoCloseable {
     private static final long STOP_SECONDS = 20;
@@ -100,7 +100,10 @@ public final class NodeProcess implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** Returns the process id. The launcher execs the JVM before the node prints anything, so this is the node's id. */
+    /**
+     * Returns the process id of the node's JVM. The launcher script execs the JVM, so the script and the JVM have the
+     * same id.
+     */
     public long pid() {
         if (process == null) {
             throw new IllegalStateException(name + " was never started");
@@ -169,7 +172,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Returns the output of all runs of the process. */
+    /** Returns the node's output from all of its starts, with a separator line at each restart. */
     public String allOutput() throws IOException {
         List<String> lives = new ArrayList<>();
         for (int i = 1; i <= starts; i++) {

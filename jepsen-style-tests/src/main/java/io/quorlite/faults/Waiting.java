@@ -16,9 +16,11 @@ public final class Waiting {
     private Waiting() {}
 
     /**
-     * Polls until {@code level} is true. An exception counts as false, and the last poll's exception is reported in a failure.
+     * Polls until the condition {@code level} returns true. An exception counts as false, and the last poll's exception
+     * is reported in a failure.
      *
-     * @throws AssertionError after {@code limit}; an {@link InconclusiveError} if no poll returned and the node is still unreachable
+     * @throws AssertionError after {@code limit}; an {@link InconclusiveError} if every poll threw and the last one
+     *     found the node unreachable
      */
     public static void until(String what, Duration limit, Callable<Boolean> level) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();

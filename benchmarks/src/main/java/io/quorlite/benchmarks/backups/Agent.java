@@ -16,7 +16,7 @@ final class Agent {
     private final Path logs;
 
     /**
-     * Creates a runner.
+     * Creates a runner for {@code node-agent} commands.
      *
      * @param logs the directory to which the JVMs write their GC logs
      */

@@ -16,7 +16,7 @@ final class Message {
 
     private final ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
 
-    /** Resets the buffer and starts a request of the given type. */
+    /** Resets the buffer and starts a dqlite request of the given type. */
     Message of(int type) {
         bytes.clear();
         bytes.putInt(0).putInt(type);
@@ -66,7 +66,7 @@ final class Message {
         return this;
     }
 
-    /** Fills in the length and returns the buffer, ready to send. */
+    /** Writes the request's length into its header, and returns the buffer, ready to send. */
     ByteBuffer end() {
         bytes.putInt(0, bytes.position() / WORD - 1);
         return bytes.flip();

@@ -43,7 +43,10 @@ final class LeaderLoss {
         runs.forEach(System.out::println);
     }
 
-    /** One cluster under load, with its measured write pauses. */
+    /**
+     * One cluster (Quorlite or etcd) under a steady write load, with the write pauses measured at each kill of its
+     * leader.
+     */
     private final class Run implements AutoCloseable {
         private final ServerGroup group;
         private final LeaderFinder leadership;

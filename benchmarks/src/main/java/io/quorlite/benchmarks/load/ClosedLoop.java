@@ -45,7 +45,7 @@ public final class ClosedLoop {
         return run.end(0);
     }
 
-    /** Runs one operation. Returns 1 if it succeeded in time, otherwise 0. */
+    /** Runs one operation. Returns 1 if it succeeded within {@code secondsMax}, otherwise 0. */
     long once(double secondsMax) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         AtomicLong succeeded = new AtomicLong();

@@ -64,7 +64,10 @@ public final class ClusterConnections implements AutoCloseable {
                         .toList());
     }
 
-    /** Returns the stub for the request with this number. Consecutive numbers go to different members. */
+    /**
+     * Returns the KV stub for the request with sequence number {@code number}. Consecutive numbers go to different
+     * members.
+     */
     KVGrpc.KVStub kv(int number) {
         return KVGrpc.newStub(channel(number));
     }
@@ -97,8 +100,8 @@ public final class ClusterConnections implements AutoCloseable {
     }
 
     /**
-     * Retries a put until it succeeds. Until all ports are open it only probes them, to leave the CPU to the starting
-     * servers.
+     * Waits until the cluster acknowledges a put. Until all client ports are open it only tries TCP connections, to
+     * leave the CPU to the starting servers.
      */
     public void awaitFirstPut(long seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

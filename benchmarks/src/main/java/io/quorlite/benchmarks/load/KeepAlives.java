@@ -45,7 +45,10 @@ public final class KeepAlives implements LoadOperation {
             this.requests = target.lease(number).leaseKeepAlive(this);
         }
 
-        /** Sends a keep-alive. Synchronized so that the queue's order matches the stream's. */
+        /**
+         * Sends a keep-alive. Synchronized so that the callbacks are queued in the order in which the requests are
+         * sent, and so match the responses.
+         */
         synchronized void renew(Done done) {
             waiting.add(done);
             requests.onNext(request);

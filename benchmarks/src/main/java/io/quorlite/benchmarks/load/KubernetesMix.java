@@ -32,7 +32,7 @@ public final class KubernetesMix implements LoadOperation {
     public void start(int number, Done done) {
         int kind = Math.floorMod(number, 10);
         if (kind < 2) {
-            updates.start(number / 10 * 2 + kind, done); // consecutive numbers, so that every key is updated
+            updates.start(number / 10 * 2 + kind, done); // Pass consecutive numbers, so that every key is updated.
         } else if (kind < 6) {
             Reads.range(target, number, namespace(number), done.with(RowCount::rows));
         } else {

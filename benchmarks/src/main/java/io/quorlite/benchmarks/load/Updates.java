@@ -16,7 +16,10 @@ public final class Updates implements LoadOperation {
     private final ClusterConnections target;
     private final int keys;
     private final ByteString value;
-    /** The revision last seen of each key; 0 for none, so that the first update of each reads it. */
+    /**
+     * The mod revision last seen for each key. It starts at 0, so the first update of an existing key fails its
+     * comparison and reads the key.
+     */
     private final AtomicLongArray revisions;
 
     public Updates(ClusterConnections target, int keys, int valueBytes) {

@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class LogAppendBenchmark {
-    /** The number of entries after which the log is compacted, so that it does not fill the disk. */
+    /** The number of entries after which the Raft log is compacted, so that it does not fill the disk. */
     private static final long KEPT_MAX = 200_000;
 
     @Param({"1", "16", "128"})

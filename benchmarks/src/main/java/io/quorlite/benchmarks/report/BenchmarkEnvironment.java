@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /**
- * The environment in which a benchmark ran, without which its results cannot be interpreted.
+ * The command, machine and software versions of a benchmark run, for its report.
  *
  * @param load the machine's one-minute load average at the start
  */

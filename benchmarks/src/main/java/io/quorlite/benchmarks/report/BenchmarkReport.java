@@ -8,7 +8,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A self-contained HTML report with the benchmark's environment, a plot of each row's ratios, and the results table.
+ * A self-contained HTML report with the benchmark's environment, a plot of the ratio of Quorlite to etcd for each
+ * measurement, and the results table.
  */
 final class BenchmarkReport {
     private static final String STYLE = """

@@ -8,7 +8,10 @@ import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON report, with every sample of every row. Values that were not measured are null. */
+/**
+ * The JSON report of the comparison with etcd, with every repetition of every measurement. Values that were not
+ * measured are null.
+ */
 public final class JsonReport {
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().serializeNulls().create();
@@ -20,7 +23,7 @@ public final class JsonReport {
     private record RowView(
             String name, String unit, boolean moreIsBetter, List<SampleView> ours, List<SampleView> etcd) {}
 
-    /** The JSON form of one repetition's sample. */
+    /** The JSON form of the result of one benchmark repetition. */
     public record SampleView(
             @Nullable Double value,
             @Nullable Double p50Millis,

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Formats result rows as Markdown table lines: medians over the repetitions, and the per-pair ratios of Quorlite to
- * etcd with their range.
+ * Formats benchmark results as Markdown table lines. A line shows the medians over the repetitions, and the median and
+ * range of the ratios between Quorlite's and etcd's corresponding repetitions.
  */
 public final class MarkdownTable {
     public static final String HEADER = """

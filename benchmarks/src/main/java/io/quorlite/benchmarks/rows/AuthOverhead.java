@@ -22,8 +22,9 @@ final class AuthOverhead {
     }
 
     /**
-     * Runs one repetition. The result's value is the remaining throughput in percent, its latencies are those with
-     * authentication, and its items count all operations.
+     * Runs the operation for {@code seconds} without authentication and then with it. The result's value is the
+     * throughput with authentication in percent of that without. Its latencies are those with authentication, and its
+     * items count all operations.
      */
     LoadResult run(double seconds) throws InterruptedException {
         LoadResult before = run(target, seconds);

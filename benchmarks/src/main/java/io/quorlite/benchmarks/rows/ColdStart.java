@@ -24,7 +24,9 @@ final class ColdStart {
 
     private ColdStart() {}
 
-    /** Returns the scenarios. Each starts its own servers, so that it measures cold ones. */
+    /**
+     * Returns the cold-start measurements. Each starts new servers, so that no earlier measurement has warmed them up.
+     */
     static List<Scenario> all() {
         return List.of(
                 scenario(

@@ -13,7 +13,9 @@ final class CompactionUnderLoad {
     private static final int VALUE_BYTES = 256;
     private static final int REVISIONS = 100_000;
     private static final long COMPACTION_SECONDS_MAX = 120;
-    /** The timeout of the first compaction, which removes the history of all earlier workloads. */
+    /**
+     * The timeout of the initial, unmeasured compaction, which removes the revisions that all earlier workloads wrote.
+     */
     private static final long FIRST_COMPACTION_SECONDS_MAX = 900;
 
     private final ClusterConnections target;
@@ -26,8 +28,8 @@ final class CompactionUnderLoad {
     }
 
     /**
-     * Runs one repetition. The result's value is the throughput lost in percent, its latencies are those of puts during
-     * the compaction, and its items count all puts.
+     * Measures puts for {@code seconds} without a compaction and then during one. The result's value is the throughput
+     * lost in percent. Its latencies are those of puts during the compaction, and its items count all puts.
      */
     LoadResult run(double seconds) throws InterruptedException {
         if (!clear) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs the comparison: first the workloads on warmed-up servers, then the scenarios that start their own servers. Each
- * measurement alternates between Quorlite and etcd in pairs, so that background load affects both equally. Not
- * thread-safe.
+ * Runs the benchmark that compares Quorlite with etcd: first the workloads on warmed-up servers, then the scenarios
+ * that start their own servers. Repetitions alternate between Quorlite and etcd, so that background load affects both
+ * equally. Not thread-safe.
  */
 public final class ComparisonRun {
     /** A factory for the clusters under test. */
@@ -29,9 +29,9 @@ public final class ComparisonRun {
     private final Consumer<Row> finished;
 
     /**
-     * Creates a comparison.
+     * Creates a comparison of Quorlite and etcd.
      *
-     * @param finished called with each row when its measurement completes
+     * @param finished called with each row of the results table when its measurement completes
      */
     public ComparisonRun(Servers servers, List<Kind> kinds, ComparisonSettings settings, Consumer<Row> finished) {
         this.servers = servers;

@@ -3,12 +3,12 @@ package io.quorlite.benchmarks.rows;
 import java.util.List;
 
 /**
- * The settings of a comparison.
+ * The settings of the benchmark that compares Quorlite with etcd.
  *
- * @param words selects the rows whose names contain any of these strings
+ * @param words selects the result rows whose names contain any of these strings
  * @param seconds the duration of one repetition
- * @param warmUpSeconds the maximum warm-up time before the first row
- * @param minutes the duration of light load before the "ordinary day" rows are measured
+ * @param warmUpSeconds the maximum warm-up time before the first measurement
+ * @param minutes how long {@link LightLoad} runs its light load before it measures
  * @param large whether to include the scenarios with a million keys
  */
 public record ComparisonSettings(
@@ -24,7 +24,8 @@ public record ComparisonSettings(
     static final int LARGE_KEYS = 1_000_000;
 
     /**
-     * Returns the maximum warm-up time per row. The general warm-up uses only puts, so other code paths are still cold.
+     * Returns the maximum warm-up time before each workload is measured. The general warm-up uses only puts, so other
+     * code paths are still cold.
      */
     double rowWarmUpSeconds() {
         return warmUpSeconds / 6;

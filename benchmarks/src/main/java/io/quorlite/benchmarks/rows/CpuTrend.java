@@ -9,8 +9,8 @@ import io.quorlite.benchmarks.servers.ServerGroup;
  */
 final class CpuTrend {
     /**
-     * A repetition that costs less than this fraction of the previous minimum indicates that compilation is still in
-     * progress.
+     * If a repetition uses less CPU time per item than this fraction of the previous minimum, the JIT compiler is
+     * assumed to be still optimizing.
      */
     private static final double STILL_FALLING = 0.97;
 
@@ -29,7 +29,7 @@ final class CpuTrend {
         this.flatAfter = flatAfter;
     }
 
-    /** Runs one repetition and records its CPU cost. */
+    /** Runs one repetition of a workload, and records the servers' CPU time per operation, row or event. */
     LoadResult repeat(RowWorkload.Repetition repetition, double seconds) throws InterruptedException {
         long before = group.cpuMicros();
         LoadResult seen = repetition.run(seconds);

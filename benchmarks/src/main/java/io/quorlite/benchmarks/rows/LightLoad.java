@@ -17,7 +17,10 @@ import java.util.function.ToLongFunction;
  * finally both are measured idle. Not thread-safe.
  */
 final class LightLoad implements AutoCloseable {
-    /** The name by which {@code --rows} selects this scenario, in addition to the names of its rows. */
+    /**
+     * The name by which the {@code --rows} option selects this whole scenario. The option also matches the names of the
+     * scenario's result rows.
+     */
     static final String NAME = "ordinary day";
 
     static final int PER_SECOND = 60;

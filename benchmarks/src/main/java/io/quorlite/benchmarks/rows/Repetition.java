@@ -3,10 +3,11 @@ package io.quorlite.benchmarks.rows;
 import io.quorlite.benchmarks.load.LoadResult;
 
 /**
- * The result of one repetition on one kind of server. Values that were not measured are {@link Double#NaN}.
+ * The result of one timed run of a benchmark on one system, such as Quorlite or etcd. Values that were not measured are
+ * {@link Double#NaN}.
  *
- * @param value the main result, in the row's unit
- * @param cpuMicros the servers' CPU time per item
+ * @param value the main result, in the measurement's {@link Unit}
+ * @param cpuMicros the servers' CPU time per operation, row or event
  * @param peakMegabytes the peak resident memory during the repetition, summed over all members
  */
 public record Repetition(
@@ -23,12 +24,12 @@ public record Repetition(
                 seen.errors());
     }
 
-    /** Creates a sample whose main result is {@code value} instead of operations per second. */
+    /** Creates a result whose main value is {@code value} instead of operations per second. */
     static Repetition of(double value, LoadResult seen, long cpuMicros, long peakBytes) {
         return of(seen.with(value, seen.operations()), cpuMicros, peakBytes);
     }
 
-    /** Creates a sample without the servers' CPU time and memory. */
+    /** Creates a result from the client's measurements only; the servers' CPU time and memory are NaN. */
     public static Repetition of(LoadResult seen) {
         return new Repetition(
                 seen.value(),

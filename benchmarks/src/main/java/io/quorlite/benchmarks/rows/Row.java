@@ -15,9 +15,9 @@ public final class Row {
     private final List<Repetition> etcd = new ArrayList<>();
 
     /**
-     * Creates an empty row.
+     * Creates a row of the results table without samples.
      *
-     * @param name the label, which also names the unit of CPU cost if that is not one operation
+     * @param name the label; it also says what the CPU time is divided by, if that is not operations
      */
     Row(String name, Unit unit) {
         this.name = name;
@@ -36,13 +36,16 @@ public final class Row {
         return kind == Kind.QUORLITE ? ours : etcd;
     }
 
-    /** Returns the median of a property over one server kind's samples, or NaN if there are none. */
+    /**
+     * Returns the median of a property over the repetitions on one system (Quorlite or etcd), or NaN if there are none.
+     */
     public double median(Kind kind, ToDoubleFunction<Repetition> property) {
         return medianOf(samples(kind).stream().mapToDouble(property).toArray());
     }
 
     /**
-     * Returns the ratio of Quorlite's value to etcd's for each pair, in ascending order. Empty if there are no pairs.
+     * Returns the ratio of Quorlite's value to etcd's for each pair of corresponding repetitions, in ascending order.
+     * Empty if etcd was not measured.
      */
     public double[] ratios(ToDoubleFunction<Repetition> property) {
         return IntStream.range(0, Math.min(ours.size(), etcd.size()))

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The workload of one table row, run on warmed-up servers.
+ * A benchmark workload that runs on warmed-up servers and yields one row of the results table.
  *
  * @param name the row's label, by which {@code --rows} selects it
  */
 record RowWorkload(String name, Unit unit, Start start) {
     private static final List<Integer> IN_FLIGHT = List.of(1, 16, 128, 1000);
 
-    /** Creates the workload for one cluster. The result may keep state across repetitions. */
+    /** A factory that prepares a workload for one cluster. The returned object may keep state across repetitions. */
     interface Start {
         Repetition on(ClusterConnections target, int keys);
     }

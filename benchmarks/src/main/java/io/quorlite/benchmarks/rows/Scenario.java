@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * A measurement that starts, fills or kills its own servers. One run on fresh directories yields one sample for each of
- * its rows.
+ * the scenario's rows in the results table.
  *
  * @param name the name by which {@code --rows} selects it, in addition to the names of its rows
  * @param rows the rows' names and units, in the order of the samples

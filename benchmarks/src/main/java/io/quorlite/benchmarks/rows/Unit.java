@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.rows;
 
-/** The unit of a row's value, and whether higher is better. */
+/** The unit of a benchmark result, and whether higher is better. */
 public enum Unit {
     PER_SECOND("/s", true),
     EVENTS_PER_SECOND("events/s", true),
@@ -10,9 +10,9 @@ public enum Unit {
     CPU_MILLIS_PER_SECOND("CPU ms/s", false),
     KILOBYTES_PER_SECOND("KB/s", false),
     SYNCS_PER_SECOND("syncs/s", false),
-    /** The increase in latency during a concurrent activity. */
+    /** The increase in latency, in percent, while another activity such as a long SQL statement runs. */
     PERCENT_MORE("% more", false),
-    /** The throughput lost during a concurrent activity. */
+    /** The throughput lost, in percent, while another activity such as a compaction runs. */
     PERCENT_LOST("% lost", false),
     /** The throughput with many keys or with authentication, as a percentage of the baseline. */
     PERCENT_LEFT("% left", true);

@@ -11,7 +11,7 @@ import java.util.Locale;
  * all of it. Always continues until every key has been written.
  */
 final class WarmUp {
-    /** The concurrency that gives the server the most calls per second. */
+    /** The number of concurrent puts during warm-up, chosen to give the server the most calls per second. */
     private static final int IN_FLIGHT = 128;
 
     private static final double SLICE_SECONDS = 3;

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  */
 final class DiskWork {
     /**
-     * The system calls that {@link #add} needs. Writes to mapped memory are not traced; none of the servers stores data
-     * that way.
+     * The system calls that strace must trace for {@link #add}. Writes to mapped memory are not traced; none of the
+     * servers stores data that way.
      */
     static final String CALLS = "write,pwrite64,fsync,fdatasync";
 

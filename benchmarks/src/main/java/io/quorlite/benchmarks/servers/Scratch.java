@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** Temporary resources for servers under test: loopback ports and directories. */
 public final class Scratch {
-    /** Below the ephemeral range, so that no outgoing connection takes a port before its server has started. */
+    /**
+     * The lowest port that is allocated to a server. The range is below the ephemeral ports, so that no outgoing
+     * connection takes a port before its server has started.
+     */
     private static final int FIRST_PORT = 20_000;
 
     private static final int PORTS = 10_000;

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Simulates an operator: restarts and kills nodes one at a time according to the schedule, on a background thread. */
+/**
+ * Simulates an operator in a soak test: restarts and kills nodes one at a time, as the {@link Schedule} specifies, on a
+ * background thread.
+ */
 final class Operator implements AutoCloseable {
     private static final int BACKUPS_KEPT = 2;
 
@@ -65,7 +68,7 @@ final class Operator implements AutoCloseable {
                 restart(step);
             }
         } catch (IOException e) {
-            if (!alarm.isRaised()) { // an earlier alarm, such as Ctrl-C, also terminates running commands
+            if (!alarm.isRaised()) { // An earlier abort, such as Ctrl-C, also terminates running commands.
                 alarm.raise(e.toString());
             }
         } catch (InterruptedException e) {

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The schedule of a soak run. Each hour a different node is killed. In the first hour and every third hour after it, a
- * rolling restart precedes the kill, so processes still live long enough to show trends. A run shorter than an hour
- * compresses one hour's schedule. Pure.
+ * The times of restarts, kills, compactions and backups in a soak test. Each hour a different node is killed. A rolling
+ * restart precedes the kill only in the first hour and every third hour after it, so that processes live long enough to
+ * show leaks. A run shorter than an hour compresses one hour's schedule. Does no I/O.
  *
  * @param seconds the duration of the run
  */
@@ -50,8 +50,8 @@ record Schedule(double seconds) {
     }
 
     /**
-     * Returns the TTL of event objects. Kubernetes uses one hour; this is shorter so that a one-hour run reaches a
-     * steady state.
+     * Returns the TTL of the simulated Kubernetes Event objects, in seconds. Kubernetes uses one hour; this is shorter
+     * so that a one-hour run reaches a steady state.
      */
     long eventSeconds() {
         return compactionSeconds();

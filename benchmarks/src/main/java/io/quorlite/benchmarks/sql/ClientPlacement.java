@@ -7,8 +7,8 @@ package io.quorlite.benchmarks.sql;
 enum ClientPlacement {
     LEADER,
     FOLLOWER,
-    /** All members in rotation, like an application with one process on each host. */
+    /** Clients are spread evenly over all members, like an application with one process on each host. */
     ALL,
-    /** Any member, with stale reads that it serves locally. */
+    /** Clients connect to any member and use stale reads, which that member serves locally. */
     STALE
 }

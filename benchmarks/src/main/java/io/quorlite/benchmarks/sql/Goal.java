@@ -6,20 +6,20 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A performance target for a row's median.
+ * A performance target for the median result of one SQL benchmark.
  *
  * @param text the target as shown in the table
- * @param surplus the margin by which a row exceeds the target; negative if missed, NaN if not measured
+ * @param surplus the margin by which a result exceeds the target; negative if missed, NaN if not measured
  */
 record Goal(String text, ToDoubleFunction<SqlRow> surplus) {
-    /** Returns the target that Quorlite's rate is at least {@code ratio} times that of {@code other}. */
+    /** Returns a performance target: Quorlite's rate must be at least {@code ratio} times that of {@code other}. */
     static Goal times(double ratio, SystemUnderTest other) {
         return new Goal(
                 String.format(Locale.ROOT, "≥ %.2g × %s", ratio, other.title()),
                 row -> Row.medianOf(row.ratios(other)) - ratio);
     }
 
-    /** Returns the target that Quorlite's value is below {@code value}. */
+    /** Returns a performance target: Quorlite's result must be below {@code value}. */
     static Goal below(double value) {
         return new Goal(
                 String.format(Locale.ROOT, "< %.0f", value),

@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Measures how much a long SQL {@code UPDATE} raises the p99 latency of key puts on the same members, while it runs on
  * the leader and is then replayed on the followers. As a control, plain SQLite runs the same statement in this process
- * beside the same puts, which shows the effect of CPU contention alone.
+ * during the same put load, which shows the effect of CPU contention alone.
  */
 final class SlowUpdate {
     private static final int PUTS_PER_SECOND = 200;
@@ -125,8 +125,8 @@ final class SlowUpdate {
     }
 
     /**
-     * Runs the UPDATE on plain SQLite in the cluster's pattern: first once, like the leader, then in parallel, like the
-     * followers.
+     * Runs the long UPDATE on plain SQLite with the same CPU load as in a cluster: first once, like the leader, then on
+     * several files in parallel, like the followers.
      */
     private static void updatePlain(List<SqliteBaseline> files, long steps) throws Exception {
         update(files.get(0), steps);

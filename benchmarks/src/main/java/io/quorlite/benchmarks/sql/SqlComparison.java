@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs the SQL benchmarks: first the network workloads, then the embedded ones, then the long {@code UPDATE}. The
- * systems under test alternate within each row, so that background load affects them equally. Not thread-safe.
+ * Runs the SQL benchmarks: first the network workloads, then the embedded ones, then the test of put latency during a
+ * long {@code UPDATE}. Repetitions alternate between the systems under test, so that background load affects them
+ * equally. Not thread-safe.
  */
 final class SqlComparison {
     private static final int WARM_UP_CLIENTS = 16;

@@ -20,7 +20,10 @@ interface SqlWork {
     /** The number of point reads per read-only transaction. */
     int READS = 100;
 
-    /** Coprime to the number of accounts, so that consecutive operations visit each account once. */
+    /**
+     * The step between the account ids of consecutive operations. It is coprime to the number of accounts, so that
+     * every account is visited once before any repeats.
+     */
     long STRIDE = 7_919;
 
     String NOTE =

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The workload of one SQL table row, run on warmed-up databases.
+ * An SQL benchmark workload that runs on warmed-up databases and yields one row of the results table.
  *
  * @param embedded whether Quorlite's members run in this process
  * @param others the other systems that run the workload. Plain SQLite always uses one client, because more would only

@@ -8,7 +8,10 @@ import java.util.List;
  * thread-safe.
  */
 public final class Findings {
-    /** The number of messages to keep. One bug often affects thousands of calls, and only the first are read. */
+    /**
+     * The most messages of each kind that are kept. One bug often affects thousands of calls, and the first few suffice
+     * to diagnose it.
+     */
     private static final int KEPT_MAX = 20;
 
     private final String checker;

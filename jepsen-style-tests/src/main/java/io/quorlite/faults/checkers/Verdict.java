@@ -9,10 +9,10 @@ import java.util.List;
  * @param findings a description of each violation; empty unless the kind is {@code INVALID}
  */
 public record Verdict(String checker, Kind kind, String summary, List<String> findings) {
-    /** The three outcomes; only VALID is a pass. */
+    /** The possible outcomes of a check. Only {@code VALID} is a pass. */
     public enum Kind {
         VALID,
-        /** A guarantee was violated. */
+        /** The history violates the guarantee that the checker tests. */
         INVALID,
         /** The check was inconclusive: the history is insufficient, or the search timed out. */
         UNKNOWN

@@ -9,11 +9,11 @@ import java.net.ConnectException;
 import java.util.Map;
 
 /**
- * The outcome of a call that returned an error. Immutable.
+ * The classification of a call that returned an error: definitely failed, or of unknown outcome. Immutable.
  *
  * <p>A read has no effect, so it counts as failed. A write has definitely failed only if the connection was refused, or
- * if the error is in {@link #DEFINITE_FAILURES}, which etcd returns before proposing or instead of applying. After any other
- * error, including timeouts and broken connections, the outcome is unknown.
+ * if the error is in {@link #DEFINITE_FAILURES}, which etcd returns before proposing or instead of applying. After any
+ * other error, including timeouts and broken connections, the outcome is unknown.
  */
 record ErrorOutcome(CallOutcome outcome, Failure failure) {
     private static final Map<String, Failure.Kind> DEFINITE_FAILURES = Map.ofEntries(

@@ -14,7 +14,7 @@ import io.quorlite.faults.history.TxnCondition;
 import io.quorlite.faults.history.WatchSpec;
 import java.nio.charset.StandardCharsets;
 
-/** Converts history requests to etcd's messages. Each character of a string maps to one byte. */
+/** Converts the harness's request records to etcd's protobuf messages. Each character of a string maps to one byte. */
 final class EtcdMessages {
     private EtcdMessages() {}
 

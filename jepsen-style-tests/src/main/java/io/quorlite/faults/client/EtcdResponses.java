@@ -12,7 +12,7 @@ import io.quorlite.faults.history.Response;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts etcd's response messages to history records. */
+/** Converts etcd's protobuf responses to the records that the harness stores in a history. */
 final class EtcdResponses {
     private EtcdResponses() {}
 

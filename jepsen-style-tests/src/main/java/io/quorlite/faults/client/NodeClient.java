@@ -56,7 +56,10 @@ public final class NodeClient implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Closes the connection, so that the next call reloads the certificates. Needed after the node has rejoined. */
+    /**
+     * Closes the connection, so that the next call reloads the TLS certificates. Call it after the node has rejoined
+     * the cluster, which gives it new certificates.
+     */
     public synchronized void reconnect() {
         close();
         channel = null;

@@ -74,7 +74,9 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
                 .build());
     }
 
-    /** Stops recording this watch, at the end of the run. */
+    /**
+     * Ignores all further messages of this watch instead of recording them in the history. Called at the end of a run.
+     */
     public synchronized void stopRecording() {
         ended = true;
     }

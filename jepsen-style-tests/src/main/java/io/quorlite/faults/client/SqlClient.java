@@ -10,9 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's JDBC connection to its node. As in an application, it is opened on demand, reused after a conflict, and
- * closed after any other failure. A commit that fails with SQLState 08007 has an unknown outcome. A commit that fails
- * with any other state, including 08001 for a lost connection, must not have taken effect. Not thread-safe.
+ * The JDBC connection of a {@link Worker} (a simulated client) to its current node. As in an application, the
+ * connection is opened on demand, reused after a serialization conflict, and closed after any other failure. A commit
+ * that fails with SQLState 08007 has an unknown outcome. A commit that fails with any other state, including 08001 for
+ * a lost connection, must not have taken effect. Not thread-safe.
  */
 public final class SqlClient implements AutoCloseable {
     private static final String DATABASE = "faults";
@@ -20,7 +21,7 @@ public final class SqlClient implements AutoCloseable {
     private static final String OUTCOME_UNKNOWN = "08007";
     private static final int TRIES_MAX = 50;
 
-    /** The JDBC calls of one operation, which produce its response. */
+    /** The JDBC calls that make up one workload operation. They return the response that is recorded in the history. */
     public interface Work {
         Response on(Connection connection) throws SQLException;
     }
@@ -55,8 +56,8 @@ public final class SqlClient implements AutoCloseable {
     }
 
     /**
-     * Runs {@code work} in a transaction, commits, and records the operation. Returns null if the commit was not
-     * acknowledged.
+     * Runs {@code work} in a transaction, commits, and records the outcome of {@code request} in the history. Returns
+     * the response, or null if the commit was not acknowledged.
      */
     public @Nullable Response transact(WorkloadRequest request, Work work) throws InterruptedException {
         worker.beginRateLimited(request);
@@ -86,7 +87,10 @@ public final class SqlClient implements AutoCloseable {
         return response;
     }
 
-    /** Runs a read-only statement in auto-commit mode and records the operation. Returns null if it failed. */
+    /**
+     * Runs the read-only {@code work} in auto-commit mode, and records the outcome of {@code request} in the history.
+     * Returns the response, or null if the read failed.
+     */
     public @Nullable Response read(WorkloadRequest request, Work work) throws InterruptedException {
         worker.beginRateLimited(request);
         Response response;

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequential client with at most one call in flight. It records each call's invocation and completion. After an
- * unknown outcome it continues under a new process number, on a random node. Not thread-safe.
+ * A simulated client with at most one call in flight. It records each call's invocation and completion in the history,
+ * under a logical process number as in Jepsen. After an unknown outcome it continues under a new process number, on a
+ * random node. Not thread-safe.
  */
 public final class Worker implements AutoCloseable {
     private static final int BACKOFF_MILLIS_MAX = 200;
@@ -96,7 +97,7 @@ public final class Worker implements AutoCloseable {
         this.node = node;
     }
 
-    /** Sends the following calls to the node with the next number. */
+    /** Sends this worker's subsequent calls to the node with the next index, wrapping around. */
     public void goToNext() {
         node = (node + 1) % cluster.size();
     }
@@ -116,7 +117,10 @@ public final class Worker implements AutoCloseable {
         TimeUnit.MILLISECONDS.sleep(random.nextInt(BACKOFF_MILLIS_MAX));
     }
 
-    /** Makes and records one call, subject to the rate limit. */
+    /**
+     * Waits for the rate limit that all workers share, sends {@code request} to the current node, and records the call
+     * in the history.
+     */
     public Result call(StoreRequest request) throws InterruptedException {
         cluster.awaitPermit();
         Result result = callNow(request, deadline);
@@ -136,7 +140,10 @@ public final class Worker implements AutoCloseable {
         return result.answer();
     }
 
-    /** Makes and records one call, bypassing the rate limit. */
+    /**
+     * Sends {@code request} to the current node without waiting for the rate limit, and records the call in the
+     * history.
+     */
     public Result callNow(StoreRequest request, Duration limit) {
         NodeClient client = cluster.client(node);
         history.invoked(process, client.node(), request);
@@ -149,7 +156,10 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** Records the start of a workload operation. The store calls that it consists of are recorded separately. */
+    /**
+     * Records the start of a workload operation, such as a bank transfer. The etcd calls that it consists of are
+     * recorded separately.
+     */
     public void begin(WorkloadRequest request) {
         if (workloadProcess < 0) {
             workloadProcess = history.newProcess();
@@ -157,29 +167,35 @@ public final class Worker implements AutoCloseable {
         history.invoked(workloadProcess, nodeName(), request);
     }
 
-    /** Waits for the rate limit, then records the start of a workload operation that makes no store calls. */
+    /**
+     * Waits for the rate limit, then records the start of a workload operation that makes no etcd calls, such as an SQL
+     * transaction.
+     */
     void beginRateLimited(WorkloadRequest request) throws InterruptedException {
         cluster.awaitPermit();
         begin(request);
     }
 
-    /** Records that the workload operation succeeded. */
+    /** Records that the workload operation started with {@link #begin} succeeded. */
     public void succeed(Response response) {
         history.ok(workloadProcess, response);
     }
 
-    /** Records that the workload operation had no effect. */
+    /** Records that the workload operation started with {@link #begin} failed and had no effect. */
     public void fail(String why) {
         history.failed(workloadProcess, new Failure(Failure.Kind.REFUSED, why));
     }
 
-    /** Records that the workload operation's outcome is unknown. */
+    /** Records that the outcome of the workload operation started with {@link #begin} is unknown. */
     public void markUnknown(String why) {
         history.unknown(workloadProcess, new Failure(Failure.Kind.NO_ANSWER, why));
         workloadProcess = -1;
     }
 
-    /** Records the workload operation as failed or unknown, according to its unsuccessful store call. */
+    /**
+     * Ends the current workload operation with the outcome of {@code call}, an unsuccessful etcd call: failed or
+     * unknown.
+     */
     public void endLike(Result call) {
         String why = call.failure() == null ? "" : call.failure().message();
         if (call.isInfo()) {

@@ -21,13 +21,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of node processes with fault injection for links, disks and clocks. Workers and the nemesis use it
- * concurrently; only the nemesis starts and stops nodes.
+ * A cluster of node processes with fault injection for links, disks and clocks. Client threads and the nemesis (the
+ * fault injector) use it concurrently; only the nemesis starts and stops nodes.
  */
 public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private static final Duration STATUS_DEADLINE = Duration.ofSeconds(1);
     private static final long DISK_BYTES = 256L << 20;
-    /** Larger than {@code DISK_BYTES}, because {@code init} and {@code join} require that much free space. */
+    /**
+     * The size of a node's file system in a cluster that is created with {@code init} and {@code join}. Those commands
+     * require more free space than {@code DISK_BYTES} leaves.
+     */
     private static final long JOINING_DISK_BYTES = 384L << 20;
 
     private static final int CLIENT_PORT = 2379;
@@ -139,8 +142,8 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     }
 
     /**
-     * Creates a temporary parent of the data directories, linked from the run's folder, whose own path is too long for
-     * a Unix socket.
+     * Creates a temporary directory for the nodes' data directories, and links to it from the run's output folder. The
+     * output folder's own path is too long for the nodes' Unix sockets.
      */
     private Path temporaryHome() throws IOException {
         Path made = Files.createTempDirectory("faults");
@@ -241,7 +244,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return plan.folder();
     }
 
-    /** Returns the node's file system. Requires a plan with {@code disks}. */
+    /** Returns the node's own file system. The cluster's {@link Plan} must have {@code disks} set. */
     public LoopDisk disk(int node, String forWhat) {
         LoopDisk disk = disks.get(node);
         if (disk == null) {
@@ -250,7 +253,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         return disk;
     }
 
-    /** Returns the node's wall clock. Requires a plan with {@code clocks}. */
+    /** Returns the node's adjustable wall clock. The cluster's {@link Plan} must have {@code clocks} set. */
     public WallClock clock(int node) {
         return clocks.get(node);
     }

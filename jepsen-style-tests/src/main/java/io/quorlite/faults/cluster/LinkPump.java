@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Forwards one direction of a proxied connection. One thread reads, and another writes when the link rules and the
- * delay allow.
+ * Forwards one direction of a proxied connection between two members. One thread reads. Another writes each chunk after
+ * its injected delay, while {@link LinkRules} does not block the link.
  */
 final class LinkPump {
     private static final int CHUNK_BYTES = 16 << 10;
-    /** The queue's capacity. A full queue applies backpressure, like a full TCP window. */
+    /** The most chunks that wait to be forwarded. A full queue applies backpressure, like a full TCP window. */
     private static final int CHUNKS_MAX = 256;
 
     private record Chunk(byte[] bytes, long dueNanos) {}

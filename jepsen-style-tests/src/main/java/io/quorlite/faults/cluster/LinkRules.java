@@ -2,7 +2,10 @@ package io.quorlite.faults.cluster;
 
 import java.util.Arrays;
 
-/** The injected blocks and delays of each directed link between members. Thread-safe. */
+/**
+ * The injected faults of each directed network link between members: whether the link is blocked, and its delay.
+ * Thread-safe.
+ */
 public final class LinkRules {
     private final boolean[][] held;
     private final long[][] delayMillis;

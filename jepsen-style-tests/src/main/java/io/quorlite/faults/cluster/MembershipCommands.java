@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCommands {
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
     private static final int PAUSE_MILLIS = 500;
-    /** The exit code of a command whose outcome is unknown. */
+    /** The exit code with which {@code node-agent} reports that a command's outcome is unknown. */
     private static final int OUTCOME_UNKNOWN = 8;
 
     private static final int REMOVALS_MAX = 10;
@@ -36,7 +36,7 @@ public final class MembershipCommands {
     private int joins;
 
     /**
-     * Creates an instance.
+     * Creates the command runner for the given nodes.
      *
      * @param nodes stopped nodes with empty data directories
      */
@@ -77,8 +77,8 @@ public final class MembershipCommands {
     }
 
     /**
-     * Removes a member through another member. Returns false if that is rejected, for example because it would endanger
-     * the quorum.
+     * Removes {@code node} from the cluster by running {@code remove-node} on another member. Returns false if the
+     * removal is rejected, for example because it would endanger the quorum.
      */
     public boolean remove(int node) throws IOException, InterruptedException {
         for (int other = 0; other < nodes.size(); other++) {
@@ -146,7 +146,10 @@ public final class MembershipCommands {
         throw new AssertionError("no member runs that " + name(node) + " could join by");
     }
 
-    /** Joins a node. An unfinished join is resumed with its token, because the cluster has reserved its membership. */
+    /**
+     * Joins {@code node} to the cluster with a token from member {@code by}. An unfinished join is resumed with its
+     * original token, because the cluster has already reserved the node's membership.
+     */
     private void join(int node, int by) throws IOException, InterruptedException {
         String token = tokens[node];
         if (token == null) {

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * TCP proxies for the links between members. Peers reach each member through a proxy port, which applies the link rules
- * to both directions of a connection. The proxy reads the sender's id from the connection's hello message, so links
- * must not be encrypted. Thread-safe.
+ * TCP proxies for the links between members. Peers reach each member through a proxy port, which applies the blocks and
+ * delays of {@link LinkRules} to both directions of a connection. The proxy reads the sender's id from the first
+ * message of a peer connection, so links must not be encrypted. Thread-safe.
  */
 public final class PeerNetwork implements AutoCloseable {
     private static final int HELLO_BYTES = 32;
@@ -26,7 +26,10 @@ public final class PeerNetwork implements AutoCloseable {
     private final LinkRules rules;
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final List<Integer> targets;
-    /** Node indexes by member id, learned from the hello messages that each member receives. */
+    /**
+     * Node indexes by member id. Each id is learned from the first message (the hello) of a peer connection to that
+     * member.
+     */
     private final Map<Long, Integer> members = new ConcurrentHashMap<>();
 
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -99,8 +102,8 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /**
-     * Waits until a member's id is known. That happens when a peer first connects to the member, which peers do at
-     * startup.
+     * Returns the node index of the member with this id, waiting up to 5 s for it to be known. The proxy learns an id
+     * when a peer first connects to that member, which peers do at startup.
      */
     private int awaitMember(long id) throws InterruptedException, IOException {
         for (int i = 0; i < 500 && !closed; i++) {

@@ -46,7 +46,7 @@ public final class WallClock {
         set(Duration.ZERO, 1);
     }
 
-    /** Compiles the library into {@code folder}. */
+    /** Compiles the {@code LD_PRELOAD} library that fakes the wall clock into {@code folder}, and returns its path. */
     public static Path compile(Path folder) throws IOException, InterruptedException {
         Path source = folder.resolve("wallclock.c");
         Path library = folder.resolve("wallclock.so").toAbsolutePath();
@@ -58,7 +58,10 @@ public final class WallClock {
         return library;
     }
 
-    /** Tests the library. Returns an error message, or null if it shifts a process's clock. */
+    /**
+     * Tests whether preloading {@code library} shifts a process's wall clock. Returns null if it does, otherwise an
+     * error message.
+     */
     public static @Nullable String problem(Path library) throws IOException, InterruptedException {
         WallClock clock = new WallClock(library, library.resolveSibling("probe.clock"));
         clock.set(Duration.ofSeconds(100).minusSeconds(Instant.now().getEpochSecond()), 1);

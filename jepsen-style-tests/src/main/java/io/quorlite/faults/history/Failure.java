@@ -10,7 +10,7 @@ public record Failure(Kind kind, String message) {
         FUTURE_REVISION,
         LEASE_NOT_FOUND,
         LEASE_EXISTS,
-        /** The call was rejected for another reason, and had no effect. */
+        /** The call was rejected and had no effect, for a reason that has no constant of its own. */
         REFUSED,
         /** The call timed out or the connection broke, so the outcome is unknown. */
         NO_ANSWER

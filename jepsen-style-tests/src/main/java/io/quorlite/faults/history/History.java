@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The record of a run: its lines, and the calls and watches derived from them. Immutable. */
+/**
+ * The recorded history of a fault-injection run: its lines in chronological order, and the calls and watches derived
+ * from them. Immutable.
+ */
 public final class History {
     private final List<HistoryLine> lines;
     private final List<Operation> operations;
@@ -47,7 +50,10 @@ public final class History {
         return watches;
     }
 
-    /** Returns the calls of the etcd API, without workload operations. */
+    /**
+     * Returns the calls of the etcd API, without the higher-level operations (such as bank transfers) that consist of
+     * such calls.
+     */
     public Stream<Operation> storeOperations() {
         return operations.stream().filter(operation -> operation.request() instanceof StoreRequest);
     }
@@ -65,7 +71,10 @@ public final class History {
     private static final class Pairing {
         private static final int CLOSED = -1;
 
-        /** The index in {@code operations} of each process's call in flight; CLOSED after an unknown outcome. */
+        /**
+         * For each logical client process, the index in {@code operations} of its call in flight. {@code CLOSED} marks
+         * a process that must make no more calls, because one had an unknown outcome.
+         */
         private final SortedMap<Integer, Integer> outstanding = new TreeMap<>();
 
         private final List<Operation> operations = new ArrayList<>();
@@ -159,7 +168,7 @@ public final class History {
         }
     }
 
-    /** Returns the line that describes the run, or null if there is none. */
+    /** Returns the history line with the run's parameters (seed, workload, faults), or null if there is none. */
     public HistoryLine.@Nullable RunStarted runStarted() {
         return lines(HistoryLine.RunStarted.class).findFirst().orElse(null);
     }

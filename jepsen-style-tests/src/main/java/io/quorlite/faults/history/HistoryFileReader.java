@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what a {@link HistoryRecorder} wrote. */
+/** Reads a history from the JSON lines that a {@link HistoryRecorder} wrote. */
 public final class HistoryFileReader {
     private HistoryFileReader() {}
 

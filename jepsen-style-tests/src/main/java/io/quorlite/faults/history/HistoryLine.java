@@ -4,20 +4,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a history. Lines are in chronological order. Timestamps are monotonic nanoseconds since the recorder was
- * opened. Immutable.
+ * One recorded event of a run, such as a call's invocation or completion, a watch message or a fault. Each is one line
+ * of the history file, in chronological order. Timestamps are monotonic nanoseconds since the recorder was opened.
+ * Immutable.
  */
 public sealed interface HistoryLine {
     long nanos();
 
-    /** The first line, with the run's parameters. */
+    /** The first line of a history, with the parameters of the run. */
     record RunStarted(long nanos, int formatVersion, long seed, String workload, String nemesis, int nodes)
             implements HistoryLine {}
 
     /** The invocation of a call, recorded before the request is sent. */
     record Invoked(long nanos, int process, String node, RecordedRequest request) implements HistoryLine {}
 
-    /** The completion of a process's call, with a response if it succeeded and a failure otherwise. */
+    /** The completion of a client process's call, with a response if it succeeded and a failure otherwise. */
     record Completed(
             long nanos,
             int process,
@@ -57,7 +58,10 @@ public sealed interface HistoryLine {
             PROGRESS,
             COMPACTED,
             CANCELLED,
-            /** Not a message: the connection broke, which ends the watch. */
+            /**
+             * The watch's connection broke, which ends the watch. The client records this; the server sends no such
+             * message.
+             */
             BROKEN
         }
 
@@ -85,7 +89,7 @@ public sealed interface HistoryLine {
         /** The phase after all faults have ended and every open watch has delivered all earlier writes. */
         public static final String SETTLED = "settled";
 
-        /** The phase in which clients have stopped writing. */
+        /** The name of the phase in which clients have stopped writing and the harness reads every node. */
         public static final String FINAL_READS = "final reads";
     }
 }

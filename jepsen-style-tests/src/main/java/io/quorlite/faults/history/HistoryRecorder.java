@@ -14,12 +14,12 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Records a history during a run. Thread-safe: timestamps are taken under the lock that orders the lines, so lines are
- * chronological.
+ * Records the history of a fault-injection run. Thread-safe: timestamps are taken under the lock that orders the lines,
+ * so lines are chronological.
  *
  * <p>Call {@link #invoked} before sending a request, and {@link #ok}, {@link #failed} or {@link #unknown} after it
- * completes. A process has at most one call in flight. After an unknown outcome use a new process, because the old call
- * may still be running.
+ * completes. A <em>process</em> is a logical client, as in Jepsen, and has at most one call in flight. After an unknown
+ * outcome use a new process, because the old call may still be running.
  */
 public final class HistoryRecorder implements Closeable {
     public static final int FORMAT_VERSION = 1;
@@ -27,7 +27,7 @@ public final class HistoryRecorder implements Closeable {
     private final Writer out;
     private final LongSupplier nanoTime;
     private final long originNanos;
-    /** The state of each process, by process number. */
+    /** Whether each logical client process is idle, has a call in flight or is finished, by process number. */
     private final List<State> processes = new ArrayList<>();
 
     private int watches;
@@ -63,7 +63,7 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.RunStarted(now, FORMAT_VERSION, seed, workload, nemesis, nodes));
     }
 
-    /** Allocates a new process number. */
+    /** Allocates the number of a new logical client process, which may have one call in flight at a time. */
     public synchronized int newProcess() {
         processes.add(State.IDLE);
         return processes.size() - 1;
@@ -79,13 +79,16 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.Completed(now, process, CallOutcome.OK, response, null));
     }
 
-    /** Records that the call had no effect and never will. */
+    /** Records that the call in flight of {@code process} had no effect and never will. */
     public synchronized void failed(int process, Failure failure) {
         move(process, State.CALLING, State.IDLE);
         write(now -> new HistoryLine.Completed(now, process, CallOutcome.FAIL, null, failure));
     }
 
-    /** Records that the call's outcome is unknown. The process must make no more calls. */
+    /**
+     * Records that the outcome of the call in flight of {@code process} is unknown. That process must make no more
+     * calls.
+     */
     public synchronized void unknown(int process, Failure failure) {
         move(process, State.CALLING, State.OVER);
         write(now -> new HistoryLine.Completed(now, process, CallOutcome.INFO, null, failure));

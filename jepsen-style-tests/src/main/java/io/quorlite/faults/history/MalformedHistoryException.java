@@ -1,6 +1,9 @@
 package io.quorlite.faults.history;
 
-/** Thrown for a history that a recorder cannot have written, and that therefore cannot be checked. */
+/**
+ * Thrown if a history is corrupt or inconsistent, for example if a call completes that was never invoked. Such a
+ * history cannot be checked.
+ */
 public final class MalformedHistoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ package io.quorlite.faults.history;
 public record RecordedRange(String key, String end) {
     private static final String FROM_KEY = "\0";
 
-    /** Every key. */
+    /** The range that contains every key. */
     public static final RecordedRange ALL = new RecordedRange("\0", FROM_KEY);
 
     public static RecordedRange single(String key) {

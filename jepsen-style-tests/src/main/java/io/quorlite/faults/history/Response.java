@@ -74,14 +74,14 @@ public sealed interface Response {
         }
     }
 
-    /** The steps of a list transaction, with the lists that it read. */
+    /** The response to a list-append transaction: its steps, with the lists that it read. */
     record ListTxnResult(List<ListStep> steps) implements Response {
         public ListTxnResult {
             steps = List.copyOf(steps);
         }
     }
 
-    /** The balance of every account. */
+    /** The response to a read in the bank workload: the balance of every account. */
     record Balances(SortedMap<String, Long> balances) implements Response {
         public Balances {
             balances = Collections.unmodifiableSortedMap(new TreeMap<>(balances));
@@ -96,6 +96,6 @@ public sealed interface Response {
      */
     record LockHeld(long fence, long heldNanos) implements Response {}
 
-    /** A success without data. */
+    /** The response to a successful operation that returns no data. */
     record Done() implements Response {}
 }

@@ -7,7 +7,7 @@ package io.quorlite.faults.history;
  * @param text the operand if the target is the value
  */
 public record TxnCondition(Target target, Relation relation, RecordedRange range, long number, String text) {
-    /** The field that is compared. */
+    /** The field of a key that a transaction's condition compares. */
     public enum Target {
         VERSION,
         CREATE,

@@ -10,7 +10,7 @@ public sealed interface WorkloadRequest extends RecordedRequest {
     /** A read of a whole set. */
     record SetRead(String set) implements WorkloadRequest {}
 
-    /** A transaction over lists. Its response is a {@link Response.ListTxnResult}. */
+    /** A transaction that reads lists and appends to them. Its response is a {@link Response.ListTxnResult}. */
     record ListTxn(List<ListStep> steps) implements WorkloadRequest {
         public ListTxn {
             steps = List.copyOf(steps);
@@ -20,7 +20,7 @@ public sealed interface WorkloadRequest extends RecordedRequest {
     /** A transfer of {@code amount} between two accounts. */
     record BankTransfer(String from, String to, long amount) implements WorkloadRequest {}
 
-    /** An atomic read of all accounts. */
+    /** An atomic read of all accounts of the bank workload. */
     record BankRead() implements WorkloadRequest {}
 
     /**
@@ -35,7 +35,7 @@ public sealed interface WorkloadRequest extends RecordedRequest {
     /** A renewal of a held lock. Success means that the owner still holds it. */
     record LockExtend(String lock, String owner) implements WorkloadRequest {}
 
-    /** A lock release. The owner stops relying on the lock before the invocation. */
+    /** A lock release. The owner stops relying on the lock before it sends this request. */
     record LockRelease(String lock, String owner) implements WorkloadRequest {}
 
     /**
@@ -46,7 +46,10 @@ public sealed interface WorkloadRequest extends RecordedRequest {
      */
     record Restore(long revision, int keys) implements WorkloadRequest {}
 
-    /** Imports {@code keys} keys into the empty cluster that the restore to {@code restoredRevision} left. */
+    /**
+     * An import of {@code keys} keys from an etcd snapshot. The cluster is empty, because an empty backup was restored
+     * at revision {@code restoredRevision}.
+     */
     record Import(long restoredRevision, int keys) implements WorkloadRequest {}
 
     /** Runs an SQL statement that must not harm a node, whether it succeeds or fails. Long statements are abbreviated. */

@@ -10,8 +10,8 @@ import java.util.jar.Manifest;
 import net.bytebuddy.ByteBuddy;
 
 /**
- * The jar for {@code -javaagent}. It contains only a manifest, whose class path points to this module's classes and
- * Byte Buddy. It therefore works with both class folders and jars.
+ * The jar that {@code -javaagent} loads to inject a bug into a node. It contains only a manifest, whose class path
+ * points to this module's classes and Byte Buddy. It therefore works with both class folders and jars.
  */
 public final class AgentJar {
     private AgentJar() {}
@@ -29,7 +29,7 @@ public final class AgentJar {
     }
 
     /**
-     * Returns the JVM option that turns a node into {@code mutant}.
+     * Returns the JVM option that injects the bug of {@code mutant} into a node.
      *
      * @param jar a jar created by {@link #write}
      */

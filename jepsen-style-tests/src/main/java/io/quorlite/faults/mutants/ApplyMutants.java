@@ -12,7 +12,9 @@ import io.quorlite.replication.ReplicationException;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** Mutants that change the effect or the response of a write, or how often it is applied. */
+/**
+ * Mutants (deliberately injected bugs) that change the effect or the response of a write, or how often it is applied.
+ */
 final class ApplyMutants {
     private static final String DATASTORE = "io.quorlite.datastore.";
 

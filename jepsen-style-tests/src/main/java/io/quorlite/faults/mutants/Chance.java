@@ -3,8 +3,8 @@ package io.quorlite.faults.mutants;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A counter for mutants that misbehave intermittently. Public because advice that is inlined into server classes calls
- * it. Thread-safe.
+ * A call counter that lets an injected bug trigger only intermittently. Public because Byte Buddy advice that is
+ * inlined into server classes calls it. Thread-safe.
  */
 public final class Chance {
     private static final AtomicLong calls = new AtomicLong();

@@ -3,7 +3,10 @@ package io.quorlite.faults.mutants;
 import io.quorlite.mvcc.KeyEvent;
 import java.util.List;
 
-/** An event filter for a watch mutant. Public because advice that is inlined into server classes calls it. */
+/**
+ * Removes delete events, for the injected bug that hides deletions from watches. Public because Byte Buddy advice that
+ * is inlined into server classes calls it.
+ */
 public final class EventFilter {
     private EventFilter() {}
 

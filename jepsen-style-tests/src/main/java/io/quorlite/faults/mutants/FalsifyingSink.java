@@ -4,8 +4,8 @@ import io.quorlite.mvcc.RangeSink;
 import io.quorlite.mvcc.RowView;
 
 /**
- * A sink that falsifies the revision or the count of a range response. Public because advice that is inlined into
- * server classes uses it.
+ * A {@link RangeSink} that adds an offset to the revision or the count of a range response, as an injected bug. Public
+ * because Byte Buddy advice that is inlined into server classes uses it.
  */
 public final class FalsifyingSink<T> implements RangeSink<T> {
     private final RangeSink<T> sink;

@@ -7,7 +7,7 @@ import io.quorlite.command.Command;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** Mutants of lease expiry and of the deletion of attached keys. */
+/** Mutants (deliberately injected bugs) that break lease expiry or the deletion of attached keys. */
 final class LeaseMutants {
     private static final String DEADLINES = "io.quorlite.lease.LeaseDeadlines";
     private static final String KEEPER = "io.quorlite.datastore.LeaseKeeper";

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import net.bytebuddy.asm.Advice;
 
-/** Mutants of durability, the commit quorum and corruption detection. */
+/** Mutants (deliberately injected bugs) that break durability, the commit quorum or corruption detection. */
 public final class LogMutants {
     private static final String LOG = "io.quorlite.raft.log.";
     private static final String CHECKSUM = "io.quorlite.history.Checksum";
@@ -48,7 +48,9 @@ public final class LogMutants {
                         .under("flip-database", 25));
     }
 
-    /** A flag that is set while the current thread persists a vote. */
+    /**
+     * A thread-local flag that is set while a Raft vote is persisted, so that the injected bug skips only that fsync.
+     */
     public static final class Votes {
         public static final ThreadLocal<Boolean> SAVING = ThreadLocal.withInitial(() -> false);
 

@@ -34,17 +34,17 @@ public record Mutant(
         return new Mutant(name, does, 1, true, List.of(rewrites), workload, "none", 8);
     }
 
-    /** Returns the names of the modified classes. */
+    /** Returns the names of the server classes that this mutant modifies. */
     public List<String> types() {
         return rewrites.stream().map(Rewrite::type).distinct().toList();
     }
 
-    /** Returns a copy that is tested on three nodes, with the given faults and duration. */
+    /** Returns a copy of this mutant that is tested on three nodes, with the given faults and duration. */
     public Mutant under(String newNemesis, int newSeconds) {
         return new Mutant(name, does, CLUSTER, everywhere, rewrites, workload, newNemesis, newSeconds);
     }
 
-    /** Returns a copy that is tested on three nodes, of which only one is mutated. */
+    /** Returns a copy of this mutant that is tested on three nodes, of which only one has the bug. */
     Mutant onOneNode() {
         return new Mutant(name, does, CLUSTER, false, rewrites, workload, nemesis, seconds);
     }

@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The Java agent that injects a mutant's bug into a node. Its argument is the mutant's name. */
 public final class MutantAgent {
-    /** The prefix of the log line for each modified class. The class name follows. */
+    /** The prefix of the line that the agent logs for each class that it modified. The class name follows. */
     public static final String CHANGED = "mutant: changed ";
 
-    /** The prefix of the log line for a class that could not be modified, which invalidates the run. */
+    /**
+     * The prefix of the line that the agent logs for a class that it could not modify. The harness then fails the run,
+     * because the bug was not injected.
+     */
     public static final String FAILED = "mutant: FAILED ";
 
     private MutantAgent() {}
@@ -30,7 +33,7 @@ public final class MutantAgent {
         agent.installOn(instrumentation);
     }
 
-    /** Logs each transformation and each error. */
+    /** A Byte Buddy listener that logs each modified class and each error. */
     @SuppressWarnings("SystemOut") // standard output is the starting node's log
     private static final class Announcing extends AgentBuilder.Listener.Adapter {
         @Override

@@ -3,7 +3,7 @@ package io.quorlite.faults.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The catalog of all mutants. */
+/** The catalog of all mutants: deliberately injected server bugs that the checkers must detect. */
 public final class Mutants {
     private Mutants() {}
 

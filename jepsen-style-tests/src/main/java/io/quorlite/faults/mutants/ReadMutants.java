@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import net.bytebuddy.asm.Advice;
 
-/** Mutants that return wrong or stale read results. */
+/** Mutants (deliberately injected bugs) that return wrong or stale read results. */
 final class ReadMutants {
     private static final String EVALUATOR = "io.quorlite.mvcc.RangeEvaluator";
 

@@ -38,9 +38,9 @@ record Rewrite(String type, ElementMatcher<? super MethodDescription> method, As
     }
 
     /**
-     * Adds this change to {@code builder}.
+     * Adds this bytecode change to {@code builder}.
      *
-     * @throws IllegalStateException if the class no longer has the method, so the mutant must be updated
+     * @throws IllegalStateException if the server class no longer has the target method, so the mutant must be updated
      */
     DynamicType.Builder<?> apply(DynamicType.Builder<?> builder, TypeDescription described) {
         if (described.getDeclaredMethods().filter(method).isEmpty()) {

@@ -2,11 +2,11 @@ package io.quorlite.faults.mutants;
 
 import net.bytebuddy.asm.Advice;
 
-/** Advice that skips a method's body and returns a constant. */
+/** Byte Buddy advice that skips a method's body and returns a constant. */
 final class Skip {
     private Skip() {}
 
-    /** Advice that skips the method, which then returns its type's default value. */
+    /** Byte Buddy advice that skips the advised method, which then returns its type's default value. */
     static final class ReturningNothing {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean skip() {
@@ -14,7 +14,7 @@ final class Skip {
         }
     }
 
-    /** Advice that skips the method, which then returns true. */
+    /** Byte Buddy advice that skips the advised method, which then returns true. */
     static final class ReturningTrue {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean skip() {

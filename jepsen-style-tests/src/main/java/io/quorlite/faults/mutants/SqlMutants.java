@@ -2,7 +2,7 @@ package io.quorlite.faults.mutants;
 
 import java.util.List;
 
-/** Mutants of SQL transaction isolation. */
+/** Mutants (deliberately injected bugs) that break SQL transaction isolation. */
 final class SqlMutants {
     private SqlMutants() {}
 

@@ -11,7 +11,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** Mutants of watch event delivery. */
+/** Mutants (deliberately injected bugs) that break the delivery of watch events. */
 final class WatchMutants {
     private static final String WATCH = "io.quorlite.watch.";
 
@@ -122,8 +122,9 @@ final class WatchMutants {
     }
 
     /**
-     * Advice that advances the hub without events. It uses reflection, because a direct reference would load the hub's
-     * class before the agent can modify it.
+     * Byte Buddy advice that advances the revision of the {@code WatchHub}, which dispatches events to watches, without
+     * publishing the skipped events. It uses reflection, because a direct reference would load that class before the
+     * agent can modify it.
      */
     static final class Advanced {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class Capabilities {
     /** A capability that a fault may require. */
     public enum Need {
-        /** A file system per node that can simulate a power loss. */
+        /** The ability to give each node its own file system, which can simulate a power loss. */
         DISKS,
-        /** A wall clock per node. */
+        /** The ability to give each node its own adjustable wall clock. */
         CLOCKS,
-        /** Injection of errors and delays into system calls. */
+        /** The ability to inject errors and delays into a node's system calls. */
         SYSCALLS
     }
 
@@ -26,7 +26,7 @@ public final class Capabilities {
 
     private Capabilities() {}
 
-    /** Probes all capabilities, using files below {@code scratch}. */
+    /** Tests which kinds of fault injection work on this machine, using temporary files below {@code scratch}. */
     public static Capabilities probe(Path scratch) throws InterruptedException {
         Capabilities found = new Capabilities();
         found.note(Need.DISKS, disks(scratch));

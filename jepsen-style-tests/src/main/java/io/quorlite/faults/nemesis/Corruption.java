@@ -22,7 +22,8 @@ final class Corruption implements Fault {
     /** The file to corrupt, and the kind of corruption. */
     enum Kind {
         /**
-         * A partial record at the end of the log. Synced records stay intact, because losing them would lose writes.
+         * Appends a partial record to the Raft log, as after a torn write. Synced records stay intact, because losing
+         * them would lose acknowledged writes.
          */
         TORN_TAIL("raft/log", Corruption::tear),
         LOG_HEAD("raft/log", (file, random) -> flip(file, 0, 0.02, random)),
@@ -88,7 +89,10 @@ final class Corruption implements Fault {
         return random.nextInt(2_000);
     }
 
-    /** Returns the largest non-empty file, with ties going to the last name, or null if there is none. */
+    /**
+     * Returns the largest non-empty file at or below {@code place}, or null if there is none. Of equally large files,
+     * it returns the one whose path sorts last.
+     */
     private static @Nullable Path largest(Path place) throws IOException {
         if (!Files.exists(place)) {
             return null;

@@ -11,7 +11,7 @@ interface Fault {
     /** Heals the fault, and restarts the nodes that it stopped. */
     void end() throws IOException, InterruptedException;
 
-    /** Returns the duration of this occurrence of the fault. */
+    /** Returns how long the fault stays active this time, in milliseconds. */
     default long holdMillis(Random random) {
         return 1_000 + random.nextInt(4_000);
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** All kinds of fault. */
+/** The kinds of fault that the harness can inject. */
 public enum FaultKind {
     NONE(cluster -> null),
     KILL_ONE(cluster -> new Crash(cluster, Targets.ONE)),
@@ -96,7 +96,10 @@ public enum FaultKind {
         return null;
     }
 
-    /** Returns whether the fault needs the link proxies, which are unavailable if members use TLS. */
+    /**
+     * Returns whether the fault acts on the TCP proxies between members. These proxies are unavailable if members use
+     * TLS.
+     */
     public boolean needsLinks() {
         return LINKS.contains(this);
     }

@@ -51,8 +51,9 @@ final class MemberChurn implements Fault {
     }
 
     /**
-     * Undoes the change, with only one attempt to rejoin: another fault may have removed the quorum, and cannot end
-     * before this method returns. A node that fails to rejoin is retried after a later change, or when the run heals.
+     * Undoes the membership change. It makes only one attempt to rejoin a removed node, because a concurrent fault may
+     * have cost the cluster its quorum, and that fault cannot be healed until this method returns. If the attempt
+     * fails, the node rejoins after a later change, or at the end of the run.
      */
     @Override
     public void end() throws IOException, InterruptedException {

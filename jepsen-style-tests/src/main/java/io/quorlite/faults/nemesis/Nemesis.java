@@ -87,8 +87,8 @@ public final class Nemesis {
     }
 
     /**
-     * Sleeps, and returns true early if the run is stopped. Only these waits are cut short, so no action is left half
-     * done.
+     * Sleeps for {@code millis}, and returns true immediately once {@link #stop} is called. Stopping shortens only
+     * these sleeps, so a fault is never left half injected or half healed.
      */
     private boolean rest(long millis) throws InterruptedException {
         return stopped.await(millis, TimeUnit.MILLISECONDS);

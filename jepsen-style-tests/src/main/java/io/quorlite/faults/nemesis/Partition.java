@@ -17,11 +17,11 @@ final class Partition implements Fault {
         LEADER,
         /** A random split into a majority and a minority. */
         HALVES,
-        /** Every member reaches a different majority. With three members, one link is cut. */
+        /** A partition in which every member reaches a different majority. With three members, one link is cut. */
         RING,
-        /** One member can send but not receive. */
+        /** A partition in which one member can send but not receive. */
         DEAF,
-        /** One member, usually the leader, can receive but not send. */
+        /** A partition in which one member, usually the leader, can receive but not send. */
         MUTE
     }
 

@@ -24,7 +24,7 @@ enum Targets {
             return List.of(leader >= 0 ? leader : random.nextInt(cluster.size()));
         }
     },
-    /** The largest minority. */
+    /** A random selection of the largest number of nodes that is still a minority. */
     MINORITY {
         @Override
         List<Integer> choose(FaultCluster cluster, Random random) {

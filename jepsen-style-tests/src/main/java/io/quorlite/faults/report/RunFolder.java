@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The output folder of one run:
+ * The output folder of one fault-injection run:
  *
  * <pre>
  * history.jsonl  every call, watch message, fault and election

@@ -31,8 +31,8 @@ record Timeline(
     private static final int TEXT_MAX = 240;
 
     /**
-     * One operation, with short names to keep the JSON small: lane, from, to, outcome, line number of the call, and
-     * text.
+     * One operation as a bar on the timeline. The names are short to keep the JSON small: lane (row), from, to,
+     * outcome, history line of the call, and tooltip text.
      */
     record Bar(int l, double f, double t, int o, int n, String s) {}
 
@@ -59,7 +59,10 @@ record Timeline(
                         .toList());
     }
 
-    /** Puts each operation in the lowest lane that is free when it begins. */
+    /**
+     * Adds a bar for each operation to {@code bars}, in the lowest timeline row that is free when the operation begins.
+     * Returns the number of rows.
+     */
     private static int layOut(List<Operation> operations, long endNanos, List<Bar> bars) {
         record Busy(long untilNanos, int lane) {}
         PriorityQueue<Busy> busy = new PriorityQueue<>(Comparator.comparingLong(Busy::untilNanos));
@@ -83,7 +86,7 @@ record Timeline(
         return lanes;
     }
 
-    /** Returns the outcome's index in the script's colour table. */
+    /** Returns the outcome's index in the colour table of {@code report.js}. */
     private static int place(CallOutcome outcome) {
         return switch (outcome) {
             case OK -> 0;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One cell of a test matrix: a workload, faults, a cluster size, a duration and a seed. Immutable.
+ * The parameters of one fault-injection run, which is one cell of a test matrix: a workload, faults, a cluster size, a
+ * duration and a seed. Immutable.
  *
  * @param seconds the duration of load and faults
  */
@@ -24,7 +25,7 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
     }
 
     /**
-     * Creates a cell from command-line names.
+     * Creates a run's parameters from the workload and fault names of the command line.
      *
      * @throws IllegalArgumentException if the workload or a fault is unknown
      */
@@ -44,7 +45,7 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
         return List.copyOf(all);
     }
 
-    /** Returns whether the cell includes membership changes. */
+    /** Returns whether the faults of this run include membership changes. */
     public boolean changesMembers() {
         return faults.contains(FaultKind.MEMBERS);
     }
@@ -58,7 +59,7 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
         return faults.stream().anyMatch(fault -> fault.needs(need));
     }
 
-    /** Returns the command line that reruns this cell. */
+    /** Returns the command line that repeats the run with these parameters. */
     public String command() {
         return "jepsen-style-tests/bin/faults --workload " + workload.argument() + " --nemesis " + nemesis()
                 + " --nodes " + nodes + " --seconds " + seconds + " --seed " + seed;

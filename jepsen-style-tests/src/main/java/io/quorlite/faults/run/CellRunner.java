@@ -15,7 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Runs cells in parallel, prints each result, and records it in the ledger. Single use. */
+/**
+ * Runs the cells (workload and fault combinations) of a test matrix in parallel. It prints each result, and appends it
+ * to the results file, the {@link Ledger}. Single use.
+ */
 final class CellRunner {
     private final Path launcher;
     private final Path out;
@@ -32,9 +35,9 @@ final class CellRunner {
     }
 
     /**
-     * Runs the cells, and returns whether all that ran are VALID.
+     * Runs each workload and fault combination, and returns whether every run that was started is VALID.
      *
-     * @param time the time after which no more cells start; null for no limit
+     * @param time the time after which no more runs start; null for no limit
      */
     boolean runAll(List<Cell> cells, int jobs, @Nullable Duration time) throws IOException, InterruptedException {
         waiting.addAll(cells);
@@ -56,7 +59,7 @@ final class CellRunner {
         }
     }
 
-    /** Returns whether the time limit passed before all cells had started. */
+    /** Returns whether the time limit ({@code --pause-after}) passed before all runs had started. */
     synchronized boolean hasPaused() {
         return !waiting.isEmpty();
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The {@code faults} command. */
+/** The {@code faults} command, which runs a cluster under load and injected faults, and checks the recorded history. */
 @Command(
         name = "faults",
         description =

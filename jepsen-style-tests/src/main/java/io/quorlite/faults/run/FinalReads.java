@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last phase of a run, after recovery: reads and hashes every node, and waits for the watches to catch up. */
+/**
+ * The last phase of a fault-injection run, after the cluster has recovered: reads and hashes all keys on every node,
+ * and waits for the watches to catch up.
+ */
 public final class FinalReads {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

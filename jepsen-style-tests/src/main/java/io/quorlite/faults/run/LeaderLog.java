@@ -37,7 +37,7 @@ public final class LeaderLog {
                 history.leader(node.node(), status.getRaftTerm());
             }
         } catch (StatusRuntimeException e) {
-            // an unreachable node makes no leadership claim
+            // an unreachable node reports no leader
         }
     }
 }

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON lines file with the result of every cell. It lets a long matrix resume without rerunning cells that are
- * already VALID with the current build. Not thread-safe.
+ * A JSON lines file with the result of every fault-injection run. It lets a long test matrix resume without repeating
+ * the workload and fault combinations that are already VALID with the current build. Not thread-safe.
  */
 final class Ledger {
     private static final Gson GSON = new Gson();
 
-    /** The result of one run. */
+    /** The parameters and the result of one fault-injection run, stored as one line of the file. */
     record Entry(
             String build,
             String date,
@@ -54,7 +54,7 @@ final class Ledger {
     }
 
     /**
-     * Loads the ledger, which is empty if the file does not exist.
+     * Loads the results of earlier runs from {@code file}; there are none if it does not exist.
      *
      * @param build the fingerprint of the current build
      */
@@ -68,7 +68,10 @@ final class Ledger {
         return ledger;
     }
 
-    /** Returns whether the cell was VALID with this build, with any seed. */
+    /**
+     * Returns whether this combination of workload, faults and cluster size has had a VALID run with the current build,
+     * with any seed.
+     */
     boolean knowsValid(Cell cell) {
         return entries.stream()
                 .anyMatch(entry -> entry.build().equals(build)
@@ -96,7 +99,10 @@ final class Ledger {
         Files.writeString(file, GSON.toJson(entry) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Returns a Markdown table of each cell's last run with this build, followed by totals. */
+    /**
+     * Returns a Markdown table with the last result, for the current build, of each combination of workload, faults and
+     * cluster size, followed by totals.
+     */
     List<String> table() {
         Map<String, Entry> last = new LinkedHashMap<>();
         entries.stream().filter(entry -> entry.build().equals(build)).forEach(entry -> last.put(entry.cell(), entry));

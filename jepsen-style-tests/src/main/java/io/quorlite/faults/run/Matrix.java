@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** The named sets of cells. */
+/**
+ * The test matrices {@code quick}, {@code full} and {@code soak}. Each is a list of {@link Cell}s: workload and fault
+ * combinations to run.
+ */
 final class Matrix {
     private static final int QUICK_SECONDS = 10;
     private static final int FULL_SECONDS = 8;
@@ -32,7 +35,7 @@ final class Matrix {
             "sql-bank disk-full-one",
             "sql-register partition-leader");
 
-    /** The cells with two concurrent faults, which run on five nodes. */
+    /** The workload and fault combinations that inject two faults concurrently. They run on five nodes. */
     private static final List<String> PAIRS = List.of(
             "append partition-halves+kill-one",
             "register pause-leader+partition-one",
@@ -50,7 +53,7 @@ final class Matrix {
     private Matrix() {}
 
     /**
-     * Returns the cells of the named set.
+     * Returns the workload and fault combinations of the matrix {@code name}.
      *
      * @throws IllegalArgumentException if the name is unknown
      */
@@ -65,19 +68,28 @@ final class Matrix {
         return cells;
     }
 
-    /** Returns at most {@code size} cells of the named set, which {@code seed} selects. */
+    /**
+     * Returns a random sample of at most {@code size} workload and fault combinations of the matrix {@code name}. The
+     * seed determines the sample.
+     */
     static List<Cell> sample(String name, long seed, int size) {
         List<Cell> cells = new ArrayList<>(of(name, seed));
         Collections.shuffle(cells, new Random(seed));
         return List.copyOf(cells.subList(0, Math.min(size, cells.size())));
     }
 
-    /** Returns whether the set is resumable, so that cells that are already VALID are skipped. */
+    /**
+     * Returns whether a rerun of the matrix {@code name} skips the workload and fault combinations that are already
+     * VALID with this build.
+     */
     static boolean isResumable(@Nullable String name) {
         return "full".equals(name) || "soak".equals(name);
     }
 
-    /** Adds every combination of workload and fault on three nodes, and the fault pairs on five. */
+    /**
+     * Adds every combination of a workload and one fault, on three nodes, and the selected combinations with two
+     * concurrent faults, on five nodes.
+     */
     private static void full(List<Cell> cells, long seed, int seconds) {
         for (FaultKind fault : FaultKind.values()) {
             for (Workload workload : Workload.values()) {

@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Verifies that the harness detects a mutant: runs its cell with up to three seeds, until a checker reports INVALID.
- * Immutable.
+ * Verifies that the harness detects a mutant (a deliberately injected server bug). It runs the mutant's workload and
+ * faults with up to three seeds, until a checker reports INVALID. Immutable.
  */
 public final class MutantHunt {
     private static final int TRIES_MAX = 3;
     /**
-     * Verdicts that do not count as a detection: timeouts are shorter for mutants, so a busy machine alone can cause
-     * them.
+     * The checkers that fail on a timeout. Their INVALID verdicts do not count as detecting the injected bug: these
+     * runs use short timeouts, which a busy machine alone can exceed.
      */
     private static final Set<String> TIMEOUT_VERDICTS = Set.of("recovery", "final-reads", "settling");
 
@@ -30,7 +30,7 @@ public final class MutantHunt {
     private final Path out;
 
     /**
-     * Creates a hunt.
+     * Creates a runner for mutants.
      *
      * @param out the parent of the runs' output folders
      */
@@ -40,11 +40,11 @@ public final class MutantHunt {
     }
 
     /**
-     * The result of testing one mutant.
+     * The result of testing whether the checkers detect one injected bug.
      *
      * @param checkers the checkers that reported INVALID; empty if the mutant went undetected
-     * @param cell the last cell that ran
-     * @param millis the time from the start of the first cell to the verdict
+     * @param cell the parameters of the last run
+     * @param millis the time from the start of the first run to the verdict
      */
     public record Catch(Mutant mutant, Cell cell, List<String> checkers, int tries, long millis, String finding) {
         public Catch {
@@ -70,7 +70,7 @@ public final class MutantHunt {
                     String.join(", ", checkers));
         }
 
-        /** Returns a Markdown table row, as used in the README. */
+        /** Returns this result as a row of the README's Markdown table of mutants. */
         public String row() {
             return String.format(
                     Locale.ROOT,
@@ -117,8 +117,8 @@ public final class MutantHunt {
     }
 
     /**
-     * Verifies from the logs that the agent modified all target classes. Otherwise the result would say nothing about
-     * the mutant.
+     * Verifies from the nodes' logs that the Java agent modified all of the mutant's target classes. Otherwise the bug
+     * was not injected, and the run's result is meaningless.
      */
     private static void requireChanged(Mutant mutant, Path folder) throws IOException {
         List<String> said = new ArrayList<>();

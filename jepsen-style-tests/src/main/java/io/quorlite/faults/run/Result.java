@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The result of a run. Immutable.
+ * The verdicts and call counts of one fault-injection run. Immutable.
  *
  * @param faults the number of injected faults
  * @param down the nodes that legitimately stayed down because they detected corruption

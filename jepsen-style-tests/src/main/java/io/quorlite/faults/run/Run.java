@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution of one cell. It starts an empty cluster, applies load and faults, heals the faults, and waits for
+ * One fault-injection run. It starts an empty cluster, applies load and faults, heals the faults, and waits for
  * recovery. It then reads and hashes every node, waits for the watches, and runs the checkers.
  */
 public final class Run {
@@ -46,11 +46,17 @@ public final class Run {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(60);
     private static final long SETTLE_SECONDS = 30;
-    /** A shorter recovery timeout for mutants, which often never recover and are judged by the history. */
+    /**
+     * The recovery timeout for a cluster with an injected bug (a mutant). It is short, because such a cluster often
+     * never recovers, and the bug must be detected from the recorded history anyway.
+     */
     private static final Duration MUTANT_HEALTH_LIMIT = Duration.ofSeconds(10);
 
     private static final long MUTANT_SETTLE_SECONDS = 5;
-    /** The interval for rechecking which nodes should be healthy, because a node takes time to detect corruption. */
+    /**
+     * How long to wait for the nodes to become healthy before determining again which nodes must be running. A node
+     * takes time to detect injected corruption and exit.
+     */
     private static final Duration HEALTH_POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final long LEASE_BOUND_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -74,7 +80,7 @@ public final class Run {
     }
 
     /**
-     * Runs a cell.
+     * Runs the workload and faults of {@code cell} on a new cluster, and checks the history.
      *
      * @param launcher the {@code node-agent} launcher
      * @param folder an empty folder for the run's output
@@ -83,7 +89,10 @@ public final class Run {
         return of(cell, null, launcher, folder);
     }
 
-    /** Runs a cell with {@code mutant} injected, or with the unmodified server if it is null. */
+    /**
+     * Runs the workload and faults of {@code cell} on a new cluster with the bug of {@code mutant} injected, or on
+     * unmodified nodes if {@code mutant} is null.
+     */
     static Result of(Cell cell, @Nullable Mutant mutant, Path launcher, Path folder)
             throws IOException, InterruptedException {
         Run run = new Run(cell, mutant, folder);
@@ -123,7 +132,10 @@ public final class Run {
                 "--election-timeout", "500");
     }
 
-    /** Returns each node's JVM options, including those in the harness's environment. C2 does not pay off in a short run. */
+    /**
+     * Returns each node's JVM options, including those in the harness's environment. Short runs disable the C2
+     * compiler, which would cost more CPU time than it saves.
+     */
     private List<String> javaOptions() throws IOException {
         String compiler =
                 cell.seconds() <= SHORT_SECONDS_MAX ? "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10" : "";
@@ -166,7 +178,7 @@ public final class Run {
         }
     }
 
-    /** Applies load and faults for the cell's duration. */
+    /** Runs the clients and injects faults for the configured duration of the run. */
     private void applyLoadAndFaults(FaultCluster cluster, HistoryRecorder history, Load load, Watches watching)
             throws IOException, InterruptedException {
         history.phase("load");
@@ -207,8 +219,8 @@ public final class Run {
     }
 
     /**
-     * Returns a {@code survival} verdict if nodes exited after all faults were healed, which a busy machine cannot
-     * explain.
+     * Returns an INVALID verdict named {@code survival} if nodes exited after all faults were healed. Unlike a recovery
+     * timeout, such an exit cannot be caused by a busy machine.
      */
     private List<Verdict> ended(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()
@@ -283,8 +295,8 @@ public final class Run {
     }
 
     /**
-     * Counts the operations with this outcome. Workload operations count only for SQL workloads; other workloads count
-     * their store calls.
+     * Counts the history's operations with this outcome. Only etcd calls count, except in SQL workloads, where SQL
+     * transactions and reads count too.
      */
     private long count(History history, CallOutcome outcome) {
         return history.operations().stream()

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Transactions over lists. Each reads its lists, then writes on condition that none of them has changed. */
+/**
+ * The list-append workload on the etcd API. Each transaction reads its lists, then writes on condition that none of
+ * them has changed.
+ */
 final class AppendLoad implements Load {
     private final Lists lists = new Lists();
 
@@ -68,8 +71,8 @@ final class AppendLoad implements Load {
     }
 
     /**
-     * Executes the steps against {@code found}, and returns them with their read results. Stores the modified lists in
-     * {@code written}.
+     * Simulates a list transaction on the lists in {@code found}, and returns its steps with their read results. Stores
+     * the modified lists in {@code written}.
      */
     private static List<ListStep> played(
             List<ListStep> steps, Map<String, RecordedKeyValue> found, Map<String, List<Long>> written) {

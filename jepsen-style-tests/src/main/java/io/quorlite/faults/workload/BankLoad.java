@@ -20,7 +20,7 @@ public final class BankLoad implements Load {
     private static final long EACH = 100;
     private static final String PREFIX = "bank/";
 
-    /** The sum of all balances. */
+    /** The sum of all account balances, which transfers must not change. */
     public static final long TOTAL = ACCOUNTS * EACH;
 
     public static SortedSet<String> accounts() {

@@ -4,7 +4,7 @@ import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
 
-/** Compacts the store to a revision some distance below the latest. */
+/** Compacts the store during a run, to a revision several hundred below the latest. */
 public final class Compacting {
     private static final int KEPT_MIN = 300;
     private static final int KEPT_MAX = 900;
@@ -16,14 +16,18 @@ public final class Compacting {
         this.worker = worker;
     }
 
-    /** Compacts once, if there are enough revisions. */
+    /** Compacts the store once, keeping 300 to 900 revisions. Does nothing if the store has too few. */
     public void step() throws InterruptedException {
         compact(0);
     }
 
-    /** Compacts as {@link #step} does, and then reads, hashes and watches at the compacted revision and at its neighbours. */
+    /**
+     * Compacts the store once, and then reads, hashes and watches at the compacted revision and at the revisions
+     * directly before and after it, to expose off-by-one errors.
+     */
     public void stepAndProbe(Watches watching) throws InterruptedException {
-        // A short run never has KEPT_MIN revisions. The watches that record the log have already passed this revision.
+        // A short run never reaches KEPT_MIN revisions, so compact at least this far. The watches on all keys have
+        // already passed this revision, so they lose no events.
         long compacted = compact(watching.reportedByAll() / 4);
         if (compacted == 0) {
             return;
@@ -37,7 +41,10 @@ public final class Compacting {
         worker.call(new StoreRequest.HashKv(compacted)); // for the comparison between members
     }
 
-    /** Compacts to {@code revisionMin} at least. Returns the revision of the acknowledged compaction, or 0 if there was none. */
+    /**
+     * Compacts the store to a random distance below the latest revision, but at least to {@code revisionMin}. Returns
+     * the compacted revision, or 0 if no compaction was acknowledged.
+     */
     private long compact(long revisionMin) throws InterruptedException {
         Worker.Result read =
                 worker.call(new StoreRequest.Range(RecordedRange.single("no-such-key"), 0, 0, true, false));

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Runs another load beside requests that could exhaust a node's heap, overflow its stack or break its apply thread. */
+/**
+ * Runs an ordinary workload concurrently with requests that could exhaust a node's heap, overflow its stack or break
+ * its apply thread.
+ */
 final class HostileLoad implements Load {
     private static final String LARGE_KEY = "zz/large";
     private static final int LARGE_VALUE_BYTES = 300_000;

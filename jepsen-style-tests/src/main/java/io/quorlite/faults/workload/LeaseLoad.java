@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Grants leases with keys and renews some of them. Each is then revoked or left to expire, and some have their TTL
- * queried.
+ * The lease workload. It grants leases, attaches keys to them and renews some. Each lease is then revoked or left to
+ * expire, and some have their TTL queried.
  */
 final class LeaseLoad implements Load {
     private final Unique unique = new Unique();

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A generator of list transactions. It switches to new lists periodically, to keep them short. Thread-safe. */
+/**
+ * A generator of random transactions for the list-append workload. It switches to new lists periodically, to keep them
+ * short. Thread-safe.
+ */
 final class Lists {
     private static final int LISTS = 6;
     private static final int STEPS_MAX = 4;
@@ -25,7 +28,7 @@ final class Lists {
         return steps;
     }
 
-    /** Returns a read of every list that may exist. */
+    /** Returns transaction steps that read every list that the workload may have created. */
     List<ListStep> everything() {
         List<ListStep> steps = new ArrayList<>();
         long newest = unique.next() / ELEMENTS_PER_GENERATION;

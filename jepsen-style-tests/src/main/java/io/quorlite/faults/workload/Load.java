@@ -3,18 +3,27 @@ package io.quorlite.faults.workload;
 import io.quorlite.faults.client.Worker;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The behaviour of a run's workers. Thread-safe: many workers call {@link #step} concurrently. */
+/**
+ * The client requests of one workload in a fault-injection run. Thread-safe: many workers call {@link #step}
+ * concurrently.
+ */
 public interface Load {
     /** Creates the initial data. Called once, on a healthy cluster, before the workers start. */
     default void setUp(Worker worker) throws InterruptedException {}
 
-    /** Performs one operation, which consists of a few calls. */
+    /** Performs one operation of the workload, such as a bank transfer. It may consist of several calls. */
     void step(Worker worker) throws InterruptedException;
 
-    /** Does the work of an operator or of one special client. A single thread calls it repeatedly, beside the steps. */
+    /**
+     * Performs the workload's administrative or special requests, such as a restore. One thread calls it repeatedly,
+     * while the other workers call {@link #step}.
+     */
     default void operate(Worker worker, Watches watching) throws InterruptedException {}
 
-    /** Finishes the work of {@link #operate}. Called once, after the cluster has recovered and before the final reads. */
+    /**
+     * Completes what {@link #operate} left unfinished, such as a restore of unknown outcome. Called once, after the
+     * cluster has recovered and before the final reads.
+     */
     default void settle(Worker worker, Watches watching) throws InterruptedException {}
 
     /** Performs the final reads that the checkers need. Called for each node after the cluster has recovered. */

@@ -72,7 +72,10 @@ final class LockLoad implements Load {
         }
     }
 
-    /** Returns a hold of one TTL. This is safe, because the lock operation began before its lease request was sent. */
+    /**
+     * Returns the response that records a lock as held for one lease TTL. The lease cannot expire sooner, because the
+     * recorded operation began before the lease request was sent.
+     */
     private static Response held(long fence) {
         return new Response.LockHeld(fence, TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }

@@ -19,7 +19,7 @@ final class RegisterLoad implements Load {
     private static final int KEYS = 4;
     private static final int STEPS_PER_GENERATION = 400;
 
-    /** The storage of the registers: keys or SQL rows. */
+    /** The place where the register workload stores its values: etcd keys or SQL rows. */
     interface Registers {
         default void setUp(Worker worker) throws InterruptedException {}
 
@@ -27,8 +27,8 @@ final class RegisterLoad implements Load {
         @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException;
 
         /**
-         * Performs a final read on the worker's current node. The default does nothing, because every run ends by
-         * reading all keys.
+         * Reads a register on the worker's current node at the end of the run. The default does nothing, because every
+         * run ends by reading all etcd keys anyway.
          */
         default void readHere(Worker worker, StoreRequest.Range read) throws InterruptedException {}
     }

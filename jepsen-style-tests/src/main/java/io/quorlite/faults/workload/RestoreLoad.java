@@ -16,11 +16,15 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 
 /**
- * Clients write unique keys and read all keys, while an operator alternates between two rounds: restoring an empty backup and importing a
- * snapshot of etcd, and restoring a backup with data. Reads, hashes and watches at the boundary revisions follow each command at once.
+ * The restore workload. Clients write unique keys and read all keys. Meanwhile an operator alternates between two
+ * actions: restoring an empty backup and then importing an etcd snapshot, and restoring a backup with data. Directly
+ * after each command, it reads, hashes and watches at the revisions around the one that the command produced.
  */
 final class RestoreLoad implements Load {
-    /** More keys than one transaction of an import holds. */
+    /**
+     * The number of keys in the backups. It is more than {@code import} writes in one transaction, so an import takes
+     * several.
+     */
     private static final int KEYS = 150;
 
     private static final int KEYS_PER_TXN = 50;
@@ -30,7 +34,10 @@ final class RestoreLoad implements Load {
 
     private final FaultCluster cluster;
     private final Unique unique = new Unique();
-    /** Clients hold the read lock while they write. An import holds the write lock, because it needs an empty cluster. */
+    /**
+     * Pauses writers during an import, which needs an empty cluster. Clients hold the read lock while they write, and
+     * the import holds the write lock.
+     */
     private final ReadWriteLock writers = new ReentrantReadWriteLock(true);
 
     // One thread at a time uses these fields.
@@ -102,7 +109,10 @@ final class RestoreLoad implements Load {
         }
     }
 
-    /** Runs further rounds until an import has succeeded and no restore can interfere with the final reads. */
+    /**
+     * Repeats restores and imports until an import has succeeded, and no restore of unknown outcome can still take
+     * effect during the final reads.
+     */
     @Override
     public void settle(Worker worker, Watches watching) throws InterruptedException {
         for (int i = 0; i < FINAL_ROUNDS_MAX && (unsettled || !imported); i++) {

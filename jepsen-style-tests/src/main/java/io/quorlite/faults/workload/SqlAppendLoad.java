@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** SQL transactions over lists, with one row per list. An append is a read-modify-write of the row. */
+/** The list-append workload in SQL, with one row per list. An append is a read-modify-write of the row. */
 final class SqlAppendLoad implements Load {
     private final Lists lists = new Lists();
 

@@ -15,14 +15,20 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Registers stored as table rows. Translates the requests of {@link RegisterLoad} to SQL. */
+/**
+ * The storage of the register workload in SQL, with one table row per register. Translates the etcd requests of
+ * {@link RegisterLoad} to SQL.
+ */
 final class SqlRegisters implements RegisterLoad.Registers {
     @Override
     public void setUp(Worker worker) throws InterruptedException {
         worker.sql().setUp(List.of("CREATE TABLE IF NOT EXISTS register (name TEXT PRIMARY KEY, value TEXT NOT NULL)"));
     }
 
-    /** Runs reads in auto-commit mode, and other requests in a transaction. */
+    /**
+     * Executes an etcd request as SQL: a read in auto-commit mode, and anything else in a transaction. Returns null if
+     * it did not succeed.
+     */
     @Override
     public @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException {
         WorkloadRequest told = new WorkloadRequest.InSql(request);

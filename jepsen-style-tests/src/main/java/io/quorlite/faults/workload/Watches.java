@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The watches of a run. Each node has a watch on all keys from revision 1, which is resumed after a break. Additional
- * watches on key ranges are opened and canceled at random, and start at past, current or future revisions. Not
- * thread-safe unless noted.
+ * The watches that the harness keeps open during a run. Each node has a watch on all keys from revision 1, which is
+ * resumed after its stream breaks. Additional watches on key ranges are opened and canceled at random, and start at
+ * past, current or future revisions. Not thread-safe unless noted.
  */
 public final class Watches {
     private static final int REVISIONS_AROUND = 400;
@@ -52,8 +52,8 @@ public final class Watches {
     }
 
     /**
-     * Reopens broken watches. If {@code more}, also opens, cancels and queries additional watches. Call it about every
-     * 100 ms.
+     * Reopens the broken watches on all keys. If {@code more}, also opens and cancels random watches on key ranges, and
+     * requests progress notifications for them. Call it about every 100 ms.
      */
     public void poll(boolean more) {
         for (int node = 0; node < everything.size(); node++) {
@@ -86,12 +86,18 @@ public final class Watches {
         }
     }
 
-    /** Makes the next {@link #poll} open watches at a compacted revision and at its neighbours. Any thread may call it. */
+    /**
+     * Makes the next {@link #poll} open watches that start at {@code compactRevision} and at the revisions directly
+     * before and after it. Any thread may call it.
+     */
     void watchAround(long compactRevision) {
         newlyCompacted.set(compactRevision);
     }
 
-    /** Returns the revision up to which every node's watch on everything had reported at the last {@link #poll}. Thread-safe. */
+    /**
+     * Returns the revision up to which every node's watch on all keys had delivered its events, as of the last
+     * {@link #poll}. Thread-safe.
+     */
     long reportedByAll() {
         return reportedByAll;
     }

@@ -3,7 +3,10 @@ package io.quorlite.faults.workload;
 import io.quorlite.faults.client.Worker;
 import io.quorlite.faults.history.StoreRequest;
 
-/** An SQL load with occasional key writes, so that the log and the snapshots contain both kinds of data. */
+/**
+ * Wraps an SQL workload and adds occasional etcd puts, so that the Raft log and the snapshots contain both kinds of
+ * data.
+ */
 final class WithKeys implements Load {
     private static final int KEYS = 20;
 

@@ -23,11 +23,12 @@ public enum Leak {
     THREADS,
     DISK;
 
-    /** The 1-based number of the node that leaks. */
+    /** The 1-based number of the node into which the deliberate leak is injected. */
     static final int NODE = 2;
 
     /**
-     * The number of leaks per run, regardless of its duration: enough to be detected, but not enough to crash the node.
+     * How many times the resource is leaked per run, regardless of the run's duration: enough to be detected, but not
+     * enough to crash the node.
      */
     private static final double TIMES = 200;
 

@@ -11,8 +11,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Three nodes with default settings: mutual TLS and the standard ports. Each node has its own loopback address in a
- * random subnet, so that several clusters can run at once. Closing stops the nodes and deletes their files.
+ * The three nodes of a soak test, with default settings: mutual TLS and the standard ports. Each node has its own
+ * loopback address in a random subnet, so that several clusters can run at once. Closing stops the nodes and deletes
+ * their files.
  */
 public final class Members implements AutoCloseable {
     public static final int SIZE = 3;

@@ -116,7 +116,7 @@ public final class SoakNode {
         return process.info().commandLine().orElse("").contains(directory().toString());
     }
 
-    /** Runs a {@code node-agent} command on this host's data directory and returns its output. */
+    /** Runs a {@code node-agent} command on this node's data directory and returns its output. */
     public String run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));
         command.addAll(List.of(arguments));

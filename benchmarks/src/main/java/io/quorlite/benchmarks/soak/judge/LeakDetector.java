@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoublePredicate;
 
-/** Finds the quantities in a soak recording that keep growing. Pure. */
+/**
+ * Finds the measured quantities, such as memory, threads or latency, that keep growing during a soak test. Does no I/O.
+ */
 public final class LeakDetector {
     /** The pass criterion, as shown in the command's help. */
     public static final String RULE =
@@ -21,8 +23,8 @@ public final class LeakDetector {
     private static final double WARM_UP_FRACTION = 1 / 3.0;
 
     /**
-     * A process with a shorter lifetime than this gets a larger allowance, because JIT compilation and cache filling
-     * still make it grow.
+     * A process that lived for less than this many seconds is allowed more growth, because JIT compilation and cache
+     * filling still increase its resource use.
      */
     private static final double YOUNG_SECONDS = 1200;
 
@@ -34,7 +36,10 @@ public final class LeakDetector {
      */
     private static final double RESTART_SETTLE_SECONDS = 20;
 
-    /** The allowed relative growth, from one third to the next, of the ratio of latency to the control measurement. */
+    /**
+     * How much latency may grow relative to the machine's baseline latency ({@link Quantity#CONTROL}) from one third of
+     * the evaluated time to the next, as a fraction.
+     */
     private static final double PROPORTION = 0.1;
 
     private final Recording recording;
@@ -47,7 +52,7 @@ public final class LeakDetector {
         this.end = seconds.length == 0 ? 0 : seconds[seconds.length - 1];
     }
 
-    /** Returns a finding for each evaluated quantity on each node. */
+    /** Returns, for each node and each quantity that is checked for leaks, whether the quantity keeps growing. */
     public static List<LeakFinding> findings(Recording recording) {
         LeakDetector judge = new LeakDetector(recording);
         List<LeakFinding> findings = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.quorlite.benchmarks.soak.samples.Quantity;
 import java.util.Optional;
 
 /**
- * The leak check's result for one quantity on one node.
+ * The leak check's result for one measured quantity, such as memory, on one node.
  *
  * @param rise the measured trend; empty if the run was too short
  * @param rises whether the quantity keeps growing, which fails the run

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
  */
 public record Trend(double first, double middle, double last, double noise, double hours) {
     /**
-     * The number of windows. Each third has an odd number of them, so that its median is an actual window's level and
-     * lies on one side of a step.
+     * The number of equal time windows into which a series is split. Each third of the series has an odd number of
+     * them, so that its median is the level of an actual window and not an average across a sudden step.
      */
     private static final int WINDOWS = 15;
 
@@ -33,12 +33,12 @@ public record Trend(double first, double middle, double last, double noise, doub
      */
     private static final double DEVIATION = 1.4826 / Math.sqrt(2);
 
-    /** The multiple of the noise that a rise must exceed to count. */
+    /** Growth counts as a leak only if it exceeds the series' noise (standard deviation) by this factor. */
     private static final double NOISE_FACTOR = 3;
 
     /**
-     * Returns the trend of a series that fluctuates around a level: each third is the median of its windows' medians.
-     * Empty if there are too few values.
+     * Returns the trend of a series that fluctuates around a level. Each third of the time span is represented by the
+     * median of the medians of its five windows. Empty if there are too few values.
      */
     static Optional<Trend> ofLevels(Series series) {
         if (series.size() < SAMPLES_MIN) {
@@ -77,7 +77,8 @@ public record Trend(double first, double middle, double last, double noise, doub
     }
 
     /**
-     * Returns whether the series grows in both steps by more than the allowance and the noise.
+     * Returns whether the series grows from the first third of its time span to the second and again to the last, each
+     * time by more than {@code allowance} and more than three times the noise.
      *
      * @param allowance the permitted growth from one third to the next
      */

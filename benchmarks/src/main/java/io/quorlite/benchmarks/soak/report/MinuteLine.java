@@ -47,7 +47,7 @@ public final class MinuteLine {
                 + node.getOrDefault(Quantity.OTHER, 0.0);
     }
 
-    /** Formats the p50 and p99 latencies, each as the median over all nodes and samples. */
+    /** Formats the p50 and p99 latencies, each as the median over all nodes and over the samples in {@code minute}. */
     private static String latency(List<SoakSample> minute, Quantity p50, Quantity p99) {
         return String.format(Locale.ROOT, "%.1f/%.1f", median(minute, p50), median(minute, p99));
     }

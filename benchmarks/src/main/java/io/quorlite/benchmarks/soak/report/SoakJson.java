@@ -27,7 +27,7 @@ public final class SoakJson {
 
     private SoakJson() {}
 
-    /** A run's environment, totals and first wrong response, if any. */
+    /** A soak run's environment, its request totals and, if the run was aborted, the description of the failure. */
     public record Facts(
             BenchmarkEnvironment circumstances,
             long answered,

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Measures CPU use since the previous sample, in percent of one core. Not thread-safe. */
+/**
+ * Measures the CPU use of the nodes and of other processes between two samples of a soak test, in percent of one core.
+ * Not thread-safe.
+ */
 final class CpuUsage {
     private static final double NANOS_PER_TICK = 1e7;
     private static final Pattern WAITING = Pattern.compile("some .*total=(\\d+)");

@@ -15,8 +15,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * The control measurement of the machine's own latency: four times a second it times two syncs of a small file and five
- * handoffs between two threads. A latency that rises with the control is not caused by the store. Thread-safe.
+ * Measures the machine's own baseline latency as an experimental control: four times a second it times two syncs of a
+ * small file and five handoffs between two threads. If request latency rises together with this baseline, Quorlite is
+ * not the cause. Thread-safe.
  */
 final class MachineControl implements AutoCloseable {
     private static final long PERIOD_MILLIS = 250;
@@ -64,7 +65,10 @@ final class MachineControl implements AutoCloseable {
         }
     }
 
-    /** Adds the medians since the previous call to {@code machine}. */
+    /**
+     * Adds the median baseline latency and the median sync time since the previous call to {@code machine}, in
+     * milliseconds.
+     */
     void read(Map<Quantity, Double> machine) {
         Map.of(Quantity.CONTROL, all, Quantity.SYNCS, syncs).forEach((quantity, recorder) -> {
             Histogram micros = recorder.getIntervalHistogram();

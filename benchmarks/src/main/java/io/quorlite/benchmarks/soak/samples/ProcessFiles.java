@@ -16,7 +16,10 @@ final class ProcessFiles {
 
     private ProcessFiles() {}
 
-    /** Adds the available measurements to {@code values}. Stops early if the process has exited. */
+    /**
+     * Adds the process's memory, thread count, file descriptor count and heap size to {@code values}. Stops early if
+     * the process has exited.
+     */
     static void read(long pid, Path gcLog, Map<Quantity, Double> values) {
         Path process = Path.of("/proc/" + pid);
         try (Stream<Path> descriptors = Files.list(process.resolve("fd"))) {

@@ -21,8 +21,8 @@ public enum Quantity {
     WAIT("wait for the processor, each time", "ms", Span.NONE, 0, 0),
 
     /**
-     * The machine's control latency: the time for two syncs and some thread handoffs, which any write also has to wait
-     * for.
+     * The machine's baseline latency, measured without Quorlite: the time for two syncs and five thread handoffs, which
+     * a write also has to wait for.
      */
     CONTROL("control: syncs and hand-overs", "ms", Span.NONE, 0, 0),
     SYNCS("two syncs", "ms", Span.NONE, 0, 0),
@@ -31,16 +31,16 @@ public enum Quantity {
 
     /** The time span over which a quantity is checked for growth. */
     public enum Span {
-        /** The longest lifetime of the node's processes. */
+        /** Growth is checked over the node's longest period without a restart. */
         LIFE,
         /**
-         * The longest process lifetime, excluding times around any node's restart; also compared with the control
-         * latency.
+         * Growth is checked over the node's longest period without a restart, excluding times around other nodes'
+         * restarts. The latency must also grow relative to the machine's baseline latency.
          */
         LATENCY,
-        /** The whole run, because files outlive processes. */
+        /** Growth is checked over the whole run, because files survive restarts. */
         RUN,
-        /** Not checked; recorded only for information. */
+        /** The quantity is not checked for growth; it is recorded only for information. */
         NONE
     }
 

@@ -19,7 +19,10 @@ final class RunQueue {
 
     private record Waits(double nanos, double times) {}
 
-    /** Adds the mean wait since the previous call to {@code values}. */
+    /**
+     * Adds to {@code values} the mean time that the process's threads waited for a CPU since the previous call, in
+     * milliseconds.
+     */
     void read(Map<Quantity, Double> values) {
         Map<Path, Waits> now = new HashMap<>();
         try (Stream<Path> threads = Files.list(tasks)) {

@@ -11,8 +11,8 @@ import io.quorlite.etcd.proto.rpc.TxnResponse;
 import java.util.List;
 
 /**
- * Compacts as kube-apiserver does. The version of {@code compact_rev_key} serves as a logical clock, and the server
- * that advances it compacts up to the revision of the previous cycle. Not thread-safe.
+ * Compacts as kube-apiserver does. In each cycle it updates the key {@code compact_rev_key} with a compare-and-swap on
+ * the key's version, and then compacts up to the revision that it saw in the previous cycle. Not thread-safe.
  */
 final class ApiServerCompactor {
     private static final String KEY = "compact_rev_key";
@@ -49,7 +49,10 @@ final class ApiServerCompactor {
         return 2;
     }
 
-    /** Advances the clock key through the first member that responds, as if each member had its own API server. */
+    /**
+     * Updates {@code compact_rev_key} if its version is unchanged, and otherwise reads it. Uses the first member that
+     * responds, as if each member had its own API server.
+     */
     private TxnResponse moveClock() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

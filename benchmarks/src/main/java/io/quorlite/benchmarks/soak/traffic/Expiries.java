@@ -10,7 +10,10 @@ import java.util.function.Consumer;
  * is kept alive must stay. Thread-safe.
  */
 final class Expiries implements Consumer<WatchedChange> {
-    /** The tolerated delay of an expiry. Each new leader restarts all TTLs, and a busy machine adds delay. */
+    /**
+     * How late a lease may expire before the soak test fails, in addition to twice its TTL. Each new leader restarts
+     * all TTLs, and a busy machine adds delay.
+     */
     private static final long LATE_SECONDS = 180;
 
     private final AbortSignal alarm;

@@ -16,7 +16,7 @@ final class ExpiringEvents {
     static final String PREFIX = "/registry/events/default/";
 
     private static final int BYTES = 700;
-    /** The fraction of its TTL during which a lease is reused for new events. */
+    /** The fraction of a lease's TTL during which new Kubernetes events are still attached to that lease. */
     private static final double TAKING = 0.2;
 
     private record Lease(long id, long grantedNanos) {}

@@ -23,7 +23,7 @@ final class Mix {
             "/registry/deployments/",
             "/registry/minions/");
 
-    /** The percentage of requests that are writes. */
+    /** The percentage of the soak test's requests that are writes. */
     private static final int WRITES = 72;
 
     private static final int PODS = 400;

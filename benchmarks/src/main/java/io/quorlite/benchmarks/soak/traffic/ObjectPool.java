@@ -8,11 +8,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool of all objects of one kind. A thread that takes an object has exclusive use of it until it gives it back. An
- * object whose last write had an unknown outcome is withheld until that write can no longer take effect. Thread-safe.
+ * The simulated Kubernetes objects of one kind, such as pods. A thread that takes an object has exclusive use of it
+ * until it releases it. An object whose last write had an unknown outcome is withheld until that write can no longer
+ * take effect. Thread-safe.
  */
 final class ObjectPool {
-    /** How long an object is withheld after an unknown outcome; longer than any request can be in flight. */
+    /**
+     * How long an object is not handed out after a write with an unknown outcome. It is longer than any request can be
+     * in flight.
+     */
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3 * MemberClient.CALL_SECONDS);
 
     private record Resting(StoredObject object, long untilNanos) {}
@@ -30,8 +34,8 @@ final class ObjectPool {
     }
 
     /**
-     * Takes an object whose withholding has ended, otherwise the least recently used one. Returns null if none is
-     * available.
+     * Takes an object for exclusive use: one whose write of unknown outcome can no longer take effect, otherwise the
+     * least recently used one. Returns null if none is available.
      */
     synchronized @Nullable StoredObject take() {
         Resting rested = resting.peek();

@@ -28,7 +28,10 @@ final class ObjectRequests {
         this.chronicle = chronicle;
     }
 
-    /** Creates or updates an object. {@code object} must be new or have been taken from the population. */
+    /**
+     * Creates or updates an object, and then releases it to the pool {@code population}. {@code object} must be new or
+     * have been taken from that pool.
+     */
     void put(MemberClient api, ObjectPool population, StoredObject object) {
         long number = writes.incrementAndGet();
         ByteString value = object.value(number);

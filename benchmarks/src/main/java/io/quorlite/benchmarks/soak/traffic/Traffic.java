@@ -34,7 +34,10 @@ public final class Traffic implements AutoCloseable {
     private final Mix mix;
     private final List<SoakWatch> watches = new ArrayList<>();
     private final List<KeepAliveLease> leases = new ArrayList<>();
-    /** Has three threads: for dispatching requests, for compactions (which block), and for periodic checks. */
+    /**
+     * The scheduler, with one thread each for dispatching requests, for compactions (which block) and for periodic
+     * checks.
+     */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(3);
 
     private final List<ThreadPoolExecutor> workers = new ArrayList<>(); // one pool per member

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The watch checker. Builds the ordered history of all key changes from the watches and checks each watch against it. A
- * watch must report every change in its range exactly once, in order, and consistently with the other watches.
- * Revisions must have no gaps, and every acknowledged write must appear. Thread-safe.
+ * Checks the watches of a soak test. It builds the ordered history of all key changes from the watches, and checks each
+ * watch against it. A watch must report every change in its range exactly once, in order, and consistently with the
+ * other watches. Revisions must have no gaps, and every acknowledged write must appear. Thread-safe.
  */
 final class WatchChecker {
     /**
@@ -39,7 +39,7 @@ final class WatchChecker {
     private long newest; // the revision up to which the history is known
 
     /**
-     * Creates a history that starts after {@code revision}.
+     * Creates a checker for the changes after {@code revision}.
      *
      * @param listener called once for each change, in order; must not block
      */
@@ -84,7 +84,7 @@ final class WatchChecker {
                 .orElse(newest);
     }
 
-    /** Returns the total number of changes. */
+    /** Returns the number of distinct key changes that the watches have reported. */
     synchronized long changes() {
         return end;
     }
@@ -128,7 +128,9 @@ final class WatchChecker {
         }
     }
 
-    /** The position of one watch in the history, preserved across reconnects. */
+    /**
+     * The checker's state for one watch: how far it has reported the key changes. It is preserved across reconnects.
+     */
     final class Reader {
         private final String name;
         private final String prefix;
@@ -152,7 +154,7 @@ final class WatchChecker {
             return prefix;
         }
 
-        /** Returns the start revision for the watch's next stream. */
+        /** Returns the revision at which the watch must resume after its stream has ended. */
         long resumeAt() {
             synchronized (WatchChecker.this) {
                 return reportedRevision + 1;

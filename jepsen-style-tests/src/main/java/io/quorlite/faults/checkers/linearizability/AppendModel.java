@@ -11,7 +11,10 @@ public final class AppendModel implements Model<String, AppendModel.Input, Strin
         APPEND
     }
 
-    /** One operation. A get ignores {@code text} and returns the string; the output of other operations is ignored. */
+    /**
+     * A get, put or append on the modelled string. A get ignores {@code text} and returns the string; the output of a
+     * put or append is ignored.
+     */
     public record Input(Kind kind, String text) {}
 
     @Override

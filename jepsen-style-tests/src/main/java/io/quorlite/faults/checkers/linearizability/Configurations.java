@@ -20,7 +20,10 @@ final class Configurations<S> {
 
     private final Map<Key<S>, List<BitSet>> seen = new HashMap<>();
 
-    /** Records a configuration and returns true, unless a visited configuration dominates it. */
+    /**
+     * Records a search configuration as visited. Returns false, and records nothing, if a visited configuration has the
+     * same completed calls and state, and used a subset of these calls of unknown outcome.
+     */
     boolean add(BitSet completed, BitSet unknown, S state) {
         Key<S> probe = new Key<>(completed, state);
         List<BitSet> known = seen.get(probe);

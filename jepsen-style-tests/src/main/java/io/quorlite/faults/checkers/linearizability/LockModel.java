@@ -18,7 +18,7 @@ public final class LockModel implements Model<Optional<String>, LockModel.Input,
     }
 
     /**
-     * Returns the next state, or null if the result is impossible.
+     * Returns the lock's owner after an acquire or release, or null if the operation cannot have had this result.
      *
      * @param done whether the operation succeeded; it may fail only if the lock is taken (acquire) or not held by the
      *     owner (release)

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** A model of a register that may be absent, with read, write and compare-and-set by value. */
 public final class RegisterModel implements Model<Optional<String>, RegisterModel.Input, RegisterModel.Output> {
     /**
-     * A placeholder for values that are never read or compared. It cannot equal a real value, whose characters are
-     * bytes.
+     * A placeholder for written values that no call reads or compares. It cannot equal a real value, because real
+     * values contain only characters up to 0xFF.
      */
     private static final Optional<String> UNSEEN = Optional.of("\uffff");
 

@@ -38,7 +38,7 @@ final class Search<S, I, O> {
     private final BitSet unknownDone = new BitSet();
     private final Configurations<S> configurations = new Configurations<>();
     private final Deque<Taken<S>> taken = new ArrayDeque<>();
-    /** For each unknown call, the index of the previous unknown call with the same input, or -1. */
+    /** For each call of unknown outcome, the index of the previous such call with the same input, or -1. */
     private final int[] earlierEqual;
 
     private S state;
@@ -131,7 +131,10 @@ final class Search<S, I, O> {
         return true;
     }
 
-    /** Returns the first unknown call at or after {@code from} that may be linearized now, or -1. */
+    /**
+     * Returns the index of the first call of unknown outcome, at or after {@code from}, that may be linearized next, or
+     * -1.
+     */
     private int nextUnknownToTry(int from, @Nullable Entry firstEnd) {
         int before = firstEnd == null
                 ? Integer.MAX_VALUE
@@ -163,10 +166,9 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Returns whether the preceding unknown call could be omitted, or moved after {@code call}, with the same result.
-     * The search also tries that order, so this branch can be pruned: an unknown call is placed only directly before a
-     * call that needs it. Two unknown calls are never pruned for commuting, because each order would then defer to the
-     * other.
+     * Returns whether the call of unknown outcome that was linearized last could be omitted, or moved after
+     * {@code call}, with the same result. The search also tries that order, so this branch can be pruned. Two calls of
+     * unknown outcome are never pruned because they commute: each order would be pruned in favour of the other.
      */
     private boolean lastUnknownWasNotNeeded(Call<I, O> call, S next) {
         Taken<S> last = taken.peek();
@@ -280,7 +282,10 @@ final class Search<S, I, O> {
             }
         }
 
-        /** Undoes {@link #unlink}. Entries must be relinked in the reverse order of unlinking. */
+        /**
+         * Puts this entry back into the linked list after {@link #unlink}. Entries must be relinked in the reverse
+         * order of unlinking.
+         */
         void relink() {
             if (previous != null) {
                 previous.next = this;

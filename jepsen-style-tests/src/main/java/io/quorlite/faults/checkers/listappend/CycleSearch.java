@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** A search for short cycles in a dependency graph, restricted to given edge kinds. Its only state is the graph. */
 final class CycleSearch {
     /**
-     * The most RW edges per component that are tried as the only RW edge of a cycle. Beyond this limit, a cycle is
-     * classified as G2.
+     * The most read-write (RW) edges that are tried per strongly connected component when searching for a cycle with
+     * exactly one RW edge. If none is found within this limit, a cycle is reported as the more general anomaly G2.
      */
     private static final int SINGLE_TRIES_MAX = 500;
 
@@ -40,8 +40,8 @@ final class CycleSearch {
     }
 
     /**
-     * Returns at most one cycle with an RW edge per strongly connected component. The cycle has exactly one RW edge if
-     * {@code single}, otherwise at least one.
+     * Returns at most one cycle with a read-write (RW) edge per strongly connected component. The cycle has exactly one
+     * RW edge if {@code single}, otherwise at least one.
      */
     List<List<Edge>> cyclesWithRw(Set<Kind> kinds, boolean single) {
         List<List<Edge>> cycles = new ArrayList<>();

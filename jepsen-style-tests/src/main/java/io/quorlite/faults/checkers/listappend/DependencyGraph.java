@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * between the two. Real-time order therefore needs a linear, not quadratic, number of edges.
  */
 final class DependencyGraph {
-    /** The reason why an edge's source must precede its target. */
+    /** The kind of dependency that orders an edge's source transaction before its target transaction. */
     enum Kind {
         /** Write-write: the target appended after the source. */
         WW,
@@ -31,7 +31,7 @@ final class DependencyGraph {
         TIME
     }
 
-    /** An edge, with an explanation for reports. */
+    /** A dependency that orders graph node {@code from} before node {@code to}. {@code why} explains it in reports. */
     record Edge(int from, int to, Kind kind, String why) {}
 
     private final List<List<Edge>> edges = new ArrayList<>();
@@ -58,8 +58,8 @@ final class DependencyGraph {
     }
 
     /**
-     * Adds WW edges between consecutive elements, and from the last element read to each acknowledged append that was
-     * never read.
+     * Adds write-write edges between the transactions that appended consecutive elements of a list, and from the writer
+     * of the last element read to the writer of each acknowledged append that was never read.
      */
     private void addWrites(String key, List<Long> order) {
         for (int i = 1; i < order.size(); i++) {

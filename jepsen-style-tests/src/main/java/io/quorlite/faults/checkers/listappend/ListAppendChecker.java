@@ -34,7 +34,7 @@ public final class ListAppendChecker implements Checker {
         if (versions.reads().isEmpty()) {
             findings.undecided("no list was read");
         }
-        if (findings.isEmpty()) { // otherwise the version orders behind the edges are unreliable
+        if (findings.isEmpty()) { // After a violation the version orders are unreliable, and so are the edges.
             reportCycles(txns, new CycleSearch(new DependencyGraph(txns, versions)), findings);
         }
         return findings.verdict(txns.all().size() + " transactions, "
@@ -68,7 +68,10 @@ public final class ListAppendChecker implements Checker {
         return !cycles.isEmpty();
     }
 
-    /** Formats a cycle, one edge at a time. A path through time nodes is shown as one edge. */
+    /**
+     * Formats a dependency cycle, one edge at a time. A path through the graph nodes that represent points in time is
+     * shown as one real-time edge.
+     */
     private static String format(List<Edge> cycle, ListTxns txns) {
         StringBuilder text = new StringBuilder();
         int count = txns.all().size();

@@ -12,9 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The list transactions of a history, with the writer of each element. Immutable after construction. */
+/**
+ * The transactions of a list-append history, and the transaction that appended each list element. Immutable after
+ * construction.
+ */
 final class ListTxns {
-    /** One transaction. If it succeeded, its steps include the lists that it read. */
+    /** A list-append transaction from the history. If it succeeded, its steps include the lists that it read. */
     record Txn(int number, Operation operation, List<ListStep> steps) {
         boolean isOk() {
             return operation.isOk();

@@ -6,7 +6,9 @@ import io.quorlite.faults.history.Operation;
 import io.quorlite.faults.history.StoreRequest;
 import java.util.List;
 
-/** Lower and upper bounds of the compacted revision at each line of a history. Immutable. */
+/**
+ * Lower and upper bounds of the store's compacted revision at each position (line) of a recorded history. Immutable.
+ */
 final class CompactionBounds {
     private final List<Operation> compactions;
 
@@ -17,7 +19,7 @@ final class CompactionBounds {
                 .toList();
     }
 
-    /** Returns the highest revision whose compaction was acknowledged before {@code line}, or 0. */
+    /** Returns the highest revision whose compaction was acknowledged before history position {@code line}, or 0. */
     long surelyBefore(int line) {
         return compactions.stream()
                 .filter(operation -> operation.isOk() && operation.returnIndex() < line)
@@ -26,7 +28,9 @@ final class CompactionBounds {
                 .orElse(0);
     }
 
-    /** Returns the highest revision whose compaction may have taken effect before {@code line}, or 0. */
+    /**
+     * Returns the highest revision whose compaction may have taken effect before history position {@code line}, or 0.
+     */
     long possiblyBy(int line) {
         return compactions.stream()
                 .filter(operation -> operation.callIndex() < line)
@@ -36,8 +40,8 @@ final class CompactionBounds {
     }
 
     /**
-     * Returns whether the operation could legitimately fail because {@code revision} was compacted or in the future.
-     * Returns true for other failures.
+     * Returns whether an operation's "compacted" or "future revision" error for {@code revision} is legitimate. Returns
+     * true if the operation failed with any other error.
      */
     boolean mayReject(Operation operation, long revision, long seenBefore) {
         boolean compacting = operation.request() instanceof StoreRequest.Compact;

@@ -90,7 +90,10 @@ public final class LeaseBoundsChecker implements Checker {
         }
     }
 
-    /** Checks that the latest revision observed by the lease's deadline has no keys attached to the lease. */
+    /**
+     * Checks that no keys are attached to the lease in the latest revision that any client had observed when the lease
+     * had to be expired.
+     */
     private static void checkKeysGone(
             History history, Replay replay, LeaseHistory life, long dueNanos, Findings findings) {
         if (dueNanos >= history.endNanos()) {
@@ -109,7 +112,7 @@ public final class LeaseBoundsChecker implements Checker {
         }
     }
 
-    /** Returns the index of the first line later than {@code nanos}. */
+    /** Returns the index of the first history line that was recorded after {@code nanos}. */
     private static int lineAt(List<HistoryLine> lines, long nanos) {
         int low = 0;
         int high = lines.size();

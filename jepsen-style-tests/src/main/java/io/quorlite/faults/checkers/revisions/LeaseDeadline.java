@@ -12,12 +12,15 @@ import java.util.TreeMap;
 /** The latest time by which a lease must expire, allowing for the run's faults and elections. Immutable. */
 final class LeaseDeadline {
     /**
-     * The assumed leaderless time before an election is observed. It is longer if the previous leader was killed
-     * earlier.
+     * How long the cluster is assumed to have had no leader before the history records a new one. If the old leader was
+     * killed earlier than that, the time of the kill is used instead.
      */
     private static final long LEADERLESS_NANOS_MAX = 10_000_000_000L;
 
-    /** An interval in which the TTL of an unexpired lease may restart, at the latest at {@code toNanos}. */
+    /**
+     * An interval (a fault, an election or a renewal) during which the store may restart the TTL of an unexpired lease,
+     * at the latest at {@code toNanos}.
+     */
     private record Extension(long fromNanos, long toNanos) {}
 
     private final List<Extension> disturbances = new ArrayList<>();
@@ -27,7 +30,8 @@ final class LeaseDeadline {
         this.boundNanos = boundNanos;
         SortedMap<String, Long> active = new TreeMap<>();
         String leader = "";
-        // when the leader was killed; no lease expires until the next election, even if the nodes restart earlier
+        // When the leader was killed. No lease expires from then until the next election, even if the nodes restart
+        // earlier.
         long killedNanos = Long.MAX_VALUE;
         for (HistoryLine line : history.lines()) {
             if (line instanceof HistoryLine.Leader elected) {

@@ -66,19 +66,22 @@ final class LeaseHistory {
         return renewals;
     }
 
-    /** Returns the calls whose responses show whether the lease exists. */
+    /**
+     * Returns the calls whose responses show whether the lease exists: TimeToLive calls, and keep-alives that found it
+     * expired.
+     */
     List<Operation> observations() {
         return observations;
     }
 
-    /** Returns whether the lease may have been revoked before {@code line}. */
+    /** Returns whether the lease may have been revoked before history position {@code line}. */
     boolean mayBeRevokedBefore(int line) {
         return revocations.stream().anyMatch(operation -> operation.callIndex() < line);
     }
 
     /**
-     * Returns the earliest legal expiry: the TTL after the send time of the last grant or acknowledged renewal invoked
-     * before {@code line}. The store cannot have started the TTL earlier.
+     * Returns the earliest time at which the lease may expire: one TTL after the client sent the last grant or
+     * acknowledged renewal before history position {@code line}. The store cannot have started the TTL earlier.
      */
     long livesUntilNanos(int line) {
         return renewals.stream()

@@ -11,8 +11,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The events of each revision, as reported by one watch on all keys. A dump of a node's log may also be recorded as
- * such a watch. Immutable.
+ * The events of each revision, as reported by one unfiltered watch on all keys. Such watches are the sources from which
+ * the checkers reconstruct the store's revision log. A dump of a node's log may also be recorded as such a watch.
+ * Immutable.
  *
  * @param from the watch's first revision
  * @param to the last revision that the watch has reported completely

@@ -43,7 +43,10 @@ final class Replay {
         return compactions;
     }
 
-    /** Returns the lease id for each revision that only a lease's end can have written. */
+    /**
+     * Returns the revisions that can only have been written by the expiry or revocation of a lease, each mapped to that
+     * lease's id.
+     */
     NavigableMap<Long, Long> leaseEnds() {
         return owners.leaseEnds();
     }
@@ -110,11 +113,14 @@ final class Replay {
         }
     }
 
-    /** Checks that the call either wrote the revision in its response, or read the key space at that revision. */
+    /**
+     * Checks a successful call against the replayed key space: the call must either have written the revision in its
+     * response header, or have read the key space at that revision.
+     */
     private void checkEffect(Operation operation, StoreRequest request, long revision) {
         long named = Requests.namedRevision(request);
         if (named > revision) {
-            return; // already reported
+            return; // checkNamedRevision has already reported this
         }
         if (revision > RevisionLog.FIRST && named < revision) {
             RequestModel.Effect wrote = RequestModel.apply(request, revision - 1, log::state);

@@ -15,10 +15,11 @@ import java.util.function.LongFunction;
  */
 final class RequestModel {
     /**
-     * The result of a request.
+     * The events and the response that etcd must produce for a request.
      *
      * @param events the changes in order; empty if the request wrote nothing
-     * @param response the response, with the new revision after a write and the previous revision otherwise
+     * @param response the response; its revision is the newly written one after a write, and the store's current one
+     *     otherwise
      */
     record Effect(List<RecordedEvent> events, Response response) {}
 

@@ -24,9 +24,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Checks a history in which restores replace the data. Each restore starts an <em>epoch</em> at a known revision, far above all earlier
- * revisions. Within an epoch, the cluster holds exactly the restored or imported keys and the keys written in that epoch. No watch may
- * continue from one epoch into the next. Thread-safe.
+ * Checks a history in which restores of backups replace the cluster's data. Each restore starts an <em>epoch</em> at a
+ * known revision, far above all earlier revisions. Within an epoch, the cluster holds exactly the restored or imported
+ * keys and the keys written in that epoch. No watch may continue from one epoch into the next. Thread-safe.
  */
 public final class RestoreChecker implements Checker {
     /** The prefix of restored and imported keys. The value of such a key equals the key. */
@@ -59,9 +59,9 @@ public final class RestoreChecker implements Checker {
         private final Findings findings;
         private final RevisionTimeline time;
         private final CompactionBounds compactions;
-        /** The restores, by the first revision of their epoch. */
+        /** The restore operations, by the revision at which the cluster continues after each. */
         private final NavigableMap<Long, Operation> restores = new TreeMap<>();
-        /** The imports, by the first revision of their epoch. */
+        /** The import operations, by the starting revision of the restore that emptied the cluster for each. */
         private final Map<Long, Operation> imports = new HashMap<>();
 
         private final Map<String, Operation> puts = new HashMap<>();
@@ -86,7 +86,10 @@ public final class RestoreChecker implements Checker {
             }
         }
 
-        /** Returns the first revision of the epoch of {@code revision}, or 0 before the first restore. */
+        /**
+         * Returns the revision at which the latest restore at or before {@code revision} restarted the cluster, or 0 if
+         * there was no such restore.
+         */
         private long epochOf(long revision) {
             return Objects.requireNonNullElse(restores.floorKey(revision), 0L);
         }
@@ -163,9 +166,10 @@ public final class RestoreChecker implements Checker {
         }
 
         /**
-         * Checks the number of restored or imported keys in a read.
+         * Checks that a read of all keys at revision {@code at} returned as many restored or imported keys as the
+         * backup or import contained.
          *
-         * @param current whether the read must see everything that completed before it
+         * @param current whether the read is linearizable and of the latest revision
          */
         private void checkData(Operation read, long at, List<RecordedKeyValue> kvs, boolean current) {
             Operation restore = restores.get(epochOf(at));

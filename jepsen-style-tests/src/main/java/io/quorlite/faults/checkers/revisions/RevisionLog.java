@@ -16,11 +16,14 @@ final class RevisionLog {
     /** The revision of an empty store, which has no events. */
     static final long FIRST = 1;
 
-    /** The events without previous values, indexed by {@code revision - FIRST}. */
+    /** The events of each revision, without previous values, indexed by {@code revision - FIRST}. */
     private final List<List<RecordedEvent>> events;
     /** The key space at each revision, indexed by {@code revision - FIRST}. */
     private final List<KeyTree> states;
-    /** The history line that first reported each revision, indexed by {@code revision - FIRST}. */
+    /**
+     * For each revision, the index of the history line at which a watch first reported it. Indexed by
+     * {@code revision - FIRST}.
+     */
     private final List<Integer> shown;
 
     private RevisionLog(List<List<RecordedEvent>> events, List<KeyTree> states, List<Integer> shown) {
@@ -29,7 +32,10 @@ final class RevisionLog {
         this.shown = shown;
     }
 
-    /** Merges the events of the watches on all keys, and reports any inconsistency as a finding. */
+    /**
+     * Builds the revision log from the history's watches on all keys, and adds a finding for each inconsistency between
+     * them.
+     */
     static RevisionLog of(History history, Findings findings) {
         List<LogSource> sources = LogSource.in(history);
         NavigableMap<Long, LogSource.Shown> merged = merged(sources, findings);

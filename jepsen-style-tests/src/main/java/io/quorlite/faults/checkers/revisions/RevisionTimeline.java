@@ -10,11 +10,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The highest revision observed at each line of a history, from response headers and watches. Built in one pass.
- * Immutable.
+ * The highest revision that any client had observed, in a response header or a watch message, at each position of a
+ * history. Immutable.
  */
 final class RevisionTimeline {
-    /** The highest revision that any client had observed, by line. Has entries only for lines that increase it. */
+    /**
+     * The highest revision that any client had observed, by history line. Has entries only for lines that increase it.
+     */
     private final NavigableMap<Integer, Long> seenBy = new TreeMap<>();
 
     RevisionTimeline(History history) {
@@ -24,7 +26,7 @@ final class RevisionTimeline {
         }
     }
 
-    /** Returns the highest revision observed before {@code line}. */
+    /** Returns the highest revision that any client had observed before history position {@code line}. */
     long seenBefore(int line) {
         Map.Entry<Integer, Long> entry = seenBy.lowerEntry(line);
         return entry == null ? 0 : entry.getValue();

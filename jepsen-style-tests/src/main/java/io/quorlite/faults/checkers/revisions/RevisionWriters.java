@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attribution of each revision to exactly one writer: an acknowledged call, a call of unknown outcome, or a lease's
- * end. Not thread-safe.
+ * The attribution of each revision to exactly one writer: an acknowledged call, a call of unknown outcome, or the
+ * expiry or revocation of a lease. Not thread-safe.
  *
- * <p>Acknowledged calls report their revision. The remaining revisions are matched to unknown calls, each used at most
- * once, by augmenting paths (Kuhn's algorithm). Values are usually unique, so the paths are short.
+ * <p>Acknowledged calls report their revision. The remaining revisions are matched to calls of unknown outcome, each
+ * used at most once, by augmenting paths (Kuhn's algorithm). Values are usually unique, so the paths are short.
  */
 final class RevisionWriters {
     private final RevisionLog log;
@@ -27,7 +27,7 @@ final class RevisionWriters {
     private final NavigableMap<Long, Operation> acknowledged = new TreeMap<>();
     /** The revision assigned to each call of unknown outcome, by the call's history line. */
     private final SortedMap<Integer, Long> assignedRevisions = new TreeMap<>();
-    /** The id of the lease whose end wrote a revision, by revision. */
+    /** For each revision that deleted the keys of an expired or revoked lease, the id of that lease. */
     private final NavigableMap<Long, Long> leaseEnds = new TreeMap<>();
 
     RevisionWriters(RevisionLog log, RevisionTimeline time) {
@@ -42,7 +42,10 @@ final class RevisionWriters {
         return acknowledged.putIfAbsent(revision, operation);
     }
 
-    /** Returns the lease id for each revision that a lease's end wrote and that no call accounts for. */
+    /**
+     * Returns the revisions that deleted the keys of an expired or revoked lease and that no key-value call accounts
+     * for, each mapped to the lease's id.
+     */
     NavigableMap<Long, Long> leaseEnds() {
         return leaseEnds;
     }
@@ -65,7 +68,8 @@ final class RevisionWriters {
                 findings.add(withoutOwner(revision, operations));
             }
         }
-        // Match these last: a lease's end explains them, so they must not use up a call that another revision needs.
+        // Match these revisions last. A lease expiry can explain them, so they must not use up a call that another
+        // revision needs.
         maybeLeaseEnds.forEach((revision, lease) -> {
             if (!assign(revision, unknown, new TreeSet<>())) {
                 leaseEnds.put(revision, lease);
@@ -99,7 +103,10 @@ final class RevisionWriters {
                 (StoreRequest) operation.request(), events.get(0).key());
     }
 
-    /** Returns whether the request, applied to the preceding revision, produces exactly this revision's events. */
+    /**
+     * Returns whether the operation's request, applied to the key space at {@code revision - 1}, produces exactly the
+     * events of {@code revision}.
+     */
     private boolean wouldWrite(Operation operation, long revision) {
         StoreRequest request = (StoreRequest) operation.request();
         return Requests.namedRevision(request) < revision
@@ -108,7 +115,10 @@ final class RevisionWriters {
                         .equals(log.events(revision));
     }
 
-    /** Returns the lease whose keys are exactly those that the revision deletes, or 0 if there is none. */
+    /**
+     * Returns the id of the lease whose attached keys are exactly the keys that {@code revision} deletes, or 0 if there
+     * is none.
+     */
     private long leaseEndedAt(long revision) {
         List<RecordedEvent> events = log.events(revision);
         KeyTree before = log.state(revision - 1);

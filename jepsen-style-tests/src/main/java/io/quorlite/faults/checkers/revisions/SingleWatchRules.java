@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The checks of one watch. Single use; not thread-safe. */
+/**
+ * Checks the messages that one watch received against etcd's watch guarantees, such as order, atomicity and
+ * completeness. Single use; not thread-safe.
+ */
 final class SingleWatchRules {
     private final Watch watch;
     private final RevisionLog log;
@@ -29,7 +32,7 @@ final class SingleWatchRules {
     }
 
     /**
-     * Checks all rules.
+     * Checks the watch against every guarantee, and adds a finding for each violation.
      *
      * @param completeTo the revision up to which the watch must have delivered all events; 0 to check only up to the
      *     last revision that it reported

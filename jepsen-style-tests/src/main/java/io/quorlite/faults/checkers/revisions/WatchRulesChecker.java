@@ -8,9 +8,10 @@ import io.quorlite.faults.history.HistoryLine;
 import io.quorlite.faults.history.Watch;
 
 /**
- * A check of every watch against the replayed log. It verifies the nine watch guarantees of etcd's robustness tests:
- * filter, ordered, unique, atomic, bookmarkable, reliable, resumable, isCreate and prevKv. A tenth rule, protocol,
- * covers the order of messages. Watches that are open when the run has settled must have delivered all earlier events.
+ * A check of every watch against the revision log that is reconstructed from the history. It verifies the nine watch
+ * guarantees of etcd's robustness tests: filter, ordered, unique, atomic, bookmarkable, reliable, resumable, isCreate
+ * and prevKv. A tenth rule, protocol, covers the order of messages. Watches that are still open at the end of the run
+ * must have delivered all events from before the final reads.
  */
 public final class WatchRulesChecker implements Checker {
     @Override
@@ -35,8 +36,9 @@ public final class WatchRulesChecker implements Checker {
     }
 
     /**
-     * Returns the last revision observed before the final reads, or 0 if the run never settled. Later revisions are
-     * excluded: a lease may still expire after the run has stopped waiting for the watches.
+     * Returns the revision up to which open watches must have delivered all events: the last one observed before the
+     * run's final reads. Returns 0 if the run did not reach the phase in which all watches have caught up. Later
+     * revisions are excluded, because a lease may still expire after the run has stopped waiting for the watches.
      */
     private static long settledRevision(History history, RevisionTimeline time) {
         int settled = phaseBefore(history, history.lines().size(), HistoryLine.Phase.SETTLED);
@@ -47,7 +49,7 @@ public final class WatchRulesChecker implements Checker {
         return time.seenBefore(reads < 0 ? settled : reads);
     }
 
-    /** Returns the index of the last line before {@code end} that starts the named phase, or -1. */
+    /** Returns the index of the last history line before {@code end} that starts the run phase {@code name}, or -1. */
     private static int phaseBefore(History history, int end, String name) {
         int index = end - 1;
         while (index >= 0

@@ -34,11 +34,11 @@ public final class CheckerSuite {
     public static final RecordedRange REGISTERS = RecordedRange.prefix("register/");
 
     /**
-     * The run's parameters that the checkers need.
+     * The parameters of a fault-injection run that the checkers need.
      *
      * @param nodes the number of members at the end of the run
-     * @param accounts the bank's accounts
-     * @param bankTotal the sum of their balances
+     * @param accounts the account keys of the bank workload
+     * @param bankTotal the sum of the accounts' balances
      * @param leaseBoundNanos how long a lease may outlive its TTL
      * @param searchNanosMax the timeout of the linearizability search
      */

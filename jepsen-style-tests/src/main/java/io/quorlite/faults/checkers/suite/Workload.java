@@ -2,23 +2,28 @@ package io.quorlite.faults.checkers.suite;
 
 import java.util.Locale;
 
-/** The kinds of client load that a run can generate. */
+/** The kinds of client load that a fault-injection run can generate. */
 public enum Workload {
-    /** Reads, writes and compare-and-sets by value of single keys under {@link CheckerSuite#REGISTERS}. */
+    /**
+     * A workload of reads, writes and compare-and-sets by value of single keys under {@link CheckerSuite#REGISTERS}.
+     */
     REGISTER,
-    /** Additions of unique elements to sets, and reads of whole sets. */
+    /** A workload that adds unique elements to sets, and reads entire sets. */
     SET,
-    /** Transactions over lists. */
+    /** Jepsen's list-append workload: transactions that read lists and append unique elements to them. */
     APPEND,
-    /** Transfers between accounts. */
+    /** A workload that transfers money between accounts, whose total must stay constant. */
     BANK,
-    /** Optimistic updates by modification revision, and paginated lists at one revision. */
+    /**
+     * A workload that imitates kube-apiserver: optimistic updates by modification revision, and paginated lists at one
+     * revision.
+     */
     KUBERNETES,
-    /** Watches from past, current and future revisions, during compactions. */
+    /** A workload that opens watches from past, current and future revisions, during compactions. */
     WATCH,
-    /** Leases that are granted, renewed, revoked or left to expire. */
+    /** A workload that grants leases and then renews them, revokes them or lets them expire. */
     LEASE,
-    /** Locks that are attached to leases. */
+    /** A workload that acquires, renews and releases locks. Each lock is a key that is attached to a lease. */
     LOCK,
     /** The {@link #REGISTER} workload during membership changes. */
     MEMBERSHIP,
@@ -28,11 +33,11 @@ public enum Workload {
     SQL_BANK,
     /** The {@link #REGISTER} workload in an SQL database. */
     SQL_REGISTER,
-    /** Writes and reads while an operator restores backups and imports keys. */
+    /** A workload in which clients write and read while an operator restores backups and imports keys from etcd. */
     RESTORE,
     /**
-     * The {@link #REGISTER} workload on small heaps, concurrent with transactions that have huge results and with
-     * hostile SQL.
+     * The {@link #REGISTER} workload on nodes with small heaps, concurrent with transactions that have huge results and
+     * with SQL that is designed to exhaust or crash a node.
      */
     HOSTILE;
 

@@ -16,7 +16,10 @@ import java.util.TreeMap;
  * at a common revision.
  */
 public final class HashAgreementChecker implements Checker {
-    /** The range that a hash covers: the versions that remain after a compaction, up to a revision. */
+    /**
+     * The key versions that a HashKV response covers: those that remain after the compaction at
+     * {@code compactRevision}, up to {@code revision}.
+     */
     private record Hashed(long revision, long compactRevision) implements Comparable<Hashed> {
         @Override
         public int compareTo(Hashed other) {

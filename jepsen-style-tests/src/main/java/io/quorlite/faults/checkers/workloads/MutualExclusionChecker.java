@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A check that no two owners hold a lock at once, and that fencing tokens increase. A hold starts with the acquire's
- * response. It ends when the owner requests the release, or when the granted duration, measured from the request, has
- * passed.
+ * A check that no two owners hold a lock at once, and that fencing tokens increase. An owner holds a lock from the
+ * response to its acquire until it requests the release, or until the granted duration, measured from the acquire or
+ * renewal request, has passed.
  */
 public final class MutualExclusionChecker implements Checker {
     /** One interval in which an owner held a lock. */

@@ -49,7 +49,10 @@ public final class SetChecker implements Checker {
                 + " sets");
     }
 
-    /** A read, with its elements indexed for lookup. */
+    /**
+     * A successful read of a set. {@code listed} has the elements as returned, and {@code elements} has them without
+     * duplicates, for lookup.
+     */
     private record Read(Operation operation, List<String> listed, SortedSet<String> elements) {
         Read(Operation operation) {
             this(operation, ((Response.SetElements) operation.answer()).elements());
