@@ -24,60 +24,59 @@ import picocli.CommandLine.Option;
  * The {@code compare} benchmark: measures Quorlite and etcd alternately on the same disk, prints a table, and writes
  * JSON and HTML reports.
  */
-@Command(name = "compare", mixinStandardHelpOptions = true, description = "Measures this store and etcd side by side.")
+@Command(name = "compare", mixinStandardHelpOptions = true, description = "Measures Quorlite and etcd side by side.")
 public final class CompareBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--etcd", description = "The etcd program; without it only this store is measured.")
+    @Option(names = "--etcd", description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
     private @Nullable Path etcd;
 
     @Option(
             names = "--node-agent",
-            description = "The launcher of our nodes, for example that of an unpacked archive (default: this clone's).")
+            description = "Sets the node-agent launcher to measure, for example from an unpacked release archive" + " (default: this checkout's).")
     private @Nullable Path nodeAgent;
 
-    @Option(names = "--nodes", defaultValue = "1", description = "Members of each (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "1", description = "Sets the number of nodes in each cluster (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--rows",
             split = ";",
             paramLabel = "WORDS",
-            description = "Only rows whose names contain one of these, for example 'put 1 KiB;list' (default: all).")
+            description = "Runs only the benchmarks whose names contain one of these strings, for example 'put 1" + " KiB;list' (default: all).")
     private List<String> rows = List.of("");
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Repetitions a row (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Of a repetition (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "2", description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--warm-up",
             defaultValue = "120",
             description =
-                    "Seconds before the first row, at most: it ends when the CPU time of a put falls no more, after"
-                            + " half of them at least (default: ${DEFAULT-VALUE}).")
+                    "Limits the initial warm-up, in seconds. After half of this time, it ends as soon as the" + " CPU time per put stops falling (default: ${DEFAULT-VALUE}).")
     private double warmUpSeconds;
 
-    @Option(names = "--keys", defaultValue = "10000", description = "How many (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keys", defaultValue = "10000", description = "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}).")
     private int keys;
 
     @Option(
             names = "--minutes",
             defaultValue = "3",
             description =
-                    "Of a small load, before the rows of an ordinary day are measured (default: ${DEFAULT-VALUE}).")
+                    "Sets how many minutes the light load of the 'ordinary day' benchmark runs before it is" + " measured (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
-    @Option(names = "--large", description = "Also what takes a million keys: growth, start-up and memory.")
+    @Option(names = "--large", description = "Also measures throughput, startup time and memory with a million keys.")
     private boolean large;
 
-    @Option(names = "--dir", description = "Where the servers' data goes (default: a new folder under target).")
+    @Option(names = "--dir", description = "Sets the directory for the servers' data (default: a new folder under target).")
     private @Nullable Path directory;
 
-    @Option(names = "--out", description = "Where compare.json and compare.html go (default: target/compare).")
+    @Option(names = "--out", description = "Sets the directory for compare.json and compare.html (default: target/compare).")
     private @Nullable Path out;
 
     private int groupsMade;
@@ -116,7 +115,7 @@ public final class CompareBenchmark implements Callable<Integer> {
             Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
             Reports.write(folder, circumstances, seen);
-            System.err.println("also in " + folder + ": compare.html, compare.json");
+            System.err.println("wrote compare.html and compare.json to " + folder);
         }
         return 0;
     }

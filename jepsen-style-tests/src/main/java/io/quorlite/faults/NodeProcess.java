@@ -64,7 +64,7 @@ public final class NodeProcess implements AutoCloseable {
 
     public void start() throws IOException {
         if (isAlive()) {
-            throw new IllegalStateException(name + " runs already");
+            throw new IllegalStateException(name + " is already running");
         }
         noteCrash();
         Files.createDirectories(folder);
@@ -158,7 +158,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Waits for the process to exit on its own, and returns its exit code. */
     public int awaitExit(long seconds) throws InterruptedException {
         if (process == null || !process.waitFor(seconds, TimeUnit.SECONDS)) {
-            throw new AssertionError(name + " did not end within " + seconds + " s:\n" + output());
+            throw new AssertionError(name + " did not exit within " + seconds + " s:\n" + output());
         }
         return process.exitValue();
     }
@@ -168,7 +168,7 @@ public final class NodeProcess implements AutoCloseable {
         try {
             return Files.readString(log());
         } catch (IOException e) {
-            return "no log: " + e.getMessage();
+            return "cannot read the node's log: " + e.getMessage();
         }
     }
 

@@ -77,7 +77,7 @@ public final class RunningCommand {
     public CommandResult await(long seconds) throws IOException, InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             killAll();
-            throw new InconclusiveError(line + " did not end within " + seconds + " s:\n" + output());
+            throw new InconclusiveError(line + " did not exit within " + seconds + " s:\n" + output());
         }
         return new CommandResult(
                 process.exitValue(),

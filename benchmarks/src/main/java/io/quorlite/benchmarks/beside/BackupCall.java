@@ -36,7 +36,7 @@ final class BackupCall {
                 buffer.clear();
             }
             if (!status.startsWith("HTTP/1.1 200")) {
-                throw new IOException("no backup: " + status);
+                throw new IOException("the backup request failed: " + status);
             }
             return bytes;
         }

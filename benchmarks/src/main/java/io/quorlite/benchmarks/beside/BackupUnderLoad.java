@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup-under-load",
         mixinStandardHelpOptions = true,
-        description = "Measures how many puts are lost while a node makes a backup.")
+        description = "Measures how much put throughput drops while a node takes a backup.")
 public final class BackupUnderLoad implements Callable<Integer> {
     private static final int VALUE_BYTES = 256;
     private static final int FILLING = 128;
@@ -31,19 +31,19 @@ public final class BackupUnderLoad implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--keys", defaultValue = "200000", description = "In the store (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keys", defaultValue = "200000", description = "Sets the number of keys in the store (default: ${DEFAULT-VALUE}).")
     private int keys;
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of measured backups (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--in-flight", defaultValue = "128", description = "Puts at a time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--in-flight", defaultValue = "128", description = "Sets the number of concurrent puts (default: ${DEFAULT-VALUE}).")
     private int inFlight;
 
     @Option(
             names = "--seconds",
             defaultValue = "5",
-            description = "Without a backup, half before it and half after it (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration of the baseline measurement in seconds, half before and half after" + " each backup (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     public static void main(String[] arguments) {
@@ -72,7 +72,7 @@ public final class BackupUnderLoad implements Callable<Integer> {
             filled += puts.run(FILLING, 1).operations();
         }
         List<Double> lost = new ArrayList<>();
-        say("%8s %8s %6s %9s %8s%n", "puts/s", "with", "lost", "seconds", "MB");
+        say("%8s %8s %6s %9s %8s%n", "puts/s", "during", "lost", "seconds", "MB");
         for (int pair = 0; pair <= pairs; pair++) {
             target.compactPhysically(COMPACTION_SECONDS_MAX); // so that all backups have the same size
             LoadResult before = puts.run(inFlight, seconds / 2);
@@ -93,7 +93,7 @@ public final class BackupUnderLoad implements Callable<Integer> {
         }
         Collections.sort(lost);
         say(
-                "lost, median of %d pairs: %.1f%% (%.1f to %.1f)%n",
+                "throughput lost, median of %d backups: %.1f%% (%.1f to %.1f)%n",
                 pairs, lost.get(pairs / 2), lost.get(0), lost.get(pairs - 1));
     }
 

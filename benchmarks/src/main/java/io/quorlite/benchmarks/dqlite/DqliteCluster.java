@@ -55,7 +55,7 @@ public final class DqliteCluster implements AutoCloseable {
                 connection.join(i, ports.get(i - 1));
             }
         } catch (RefusedException e) {
-            throw new IOException("the dqlite nodes become no cluster", e);
+            throw new IOException("cannot form the dqlite cluster", e);
         }
     }
 
@@ -74,7 +74,7 @@ public final class DqliteCluster implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
-        throw new IOException("dqlite has no leader within " + START_SECONDS_MAX + " s: see " + directory);
+        throw new IOException("dqlite elected no leader within " + START_SECONDS_MAX + " s; see the logs in " + directory);
     }
 
     /** Connects to the leader and opens a database, as dqlite's own clients do. Followers do not serve queries. */

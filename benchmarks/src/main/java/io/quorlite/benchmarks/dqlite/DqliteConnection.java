@@ -134,7 +134,7 @@ public final class DqliteConnection implements AutoCloseable {
         input.readFully(head);
         int words = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt();
         if (words < 0 || words > RESPONSE_BYTES_MAX / Message.WORD) {
-            throw new IOException("dqlite sent an answer of " + words + " words");
+            throw new IOException("dqlite sent a response with an invalid length of " + words + " eight-byte words");
         }
         byte[] body = new byte[words * Message.WORD];
         input.readFully(body);

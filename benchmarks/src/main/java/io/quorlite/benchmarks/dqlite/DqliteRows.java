@@ -39,7 +39,7 @@ public final class DqliteRows {
             }
             row(part, columns);
         }
-        throw new IOException("dqlite's rows have no end");
+        throw new IOException("dqlite's query response has no end marker");
     }
 
     /** Decodes one row. A row starts with its cells' types, four bits each, padded to a multiple of eight bytes. */
@@ -53,7 +53,7 @@ public final class DqliteRows {
                 case INTEGER -> lastInteger = part.getLong();
                 case TEXT -> DqliteConnection.text(part);
                 case NULL -> part.getLong();
-                default -> throw new IOException("this client reads no cells of dqlite's type " + type);
+                default -> throw new IOException("this client does not support dqlite's value type " + type);
             }
         }
         count++;

@@ -60,7 +60,7 @@ public final class KeepAlives implements LoadOperation {
             if (response.getTTL() > 0) {
                 done.succeeded(1);
             } else {
-                done.failed(new IllegalStateException("lease " + response.getID() + " is gone"));
+                done.failed(new IllegalStateException("lease " + response.getID() + " has expired"));
             }
         }
 
@@ -73,7 +73,7 @@ public final class KeepAlives implements LoadOperation {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("the server ended the stream"));
+            onError(new IllegalStateException("the server closed the keep-alive stream"));
         }
     }
 }

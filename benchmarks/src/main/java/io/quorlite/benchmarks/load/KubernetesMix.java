@@ -125,7 +125,7 @@ public final class KubernetesMix implements LoadOperation {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("the server ended the watch"));
+            onError(new IllegalStateException("the server closed the watch stream"));
         }
     }
 }

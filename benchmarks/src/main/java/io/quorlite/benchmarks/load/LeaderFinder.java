@@ -36,7 +36,7 @@ public final class LeaderFinder implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
-        throw new IllegalStateException("no leader that all follow within " + secondsMax + " s");
+        throw new IllegalStateException("the members did not agree on a leader within " + secondsMax + " s");
     }
 
     private int leaderOfAll() {

@@ -54,7 +54,7 @@ public final class OpenLoop {
             });
         }
         if (!open.await(SETTLE_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(open.getCount() + " requests got no answer within a minute");
+            throw new IllegalStateException(open.getCount() + " requests got no response within a minute");
         }
         return new LoadResult(count - errors.get(), items.get(), errors.get(), System.nanoTime() - start, latency);
     }

@@ -26,7 +26,7 @@ record RowCount(long rows, ByteString lastKey, boolean more, long revision) {
     private static final class Reader implements MethodDescriptor.Marshaller<RowCount> {
         @Override
         public InputStream stream(RowCount value) {
-            throw new AssertionError("replies are only read");
+            throw new AssertionError("this marshaller only parses responses");
         }
 
         @Override
@@ -34,7 +34,7 @@ record RowCount(long rows, ByteString lastKey, boolean more, long revision) {
             try {
                 return read(CodedInputStream.newInstance(reply));
             } catch (IOException e) {
-                throw new UncheckedIOException("a reply that is no RangeResponse", e);
+                throw new UncheckedIOException("cannot parse the response as a RangeResponse", e);
             }
         }
 

@@ -53,7 +53,7 @@ public class LogAppendBenchmark {
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
         if (!log.init(options)) {
-            throw new IllegalStateException("the log does not open");
+            throw new IllegalStateException("cannot initialize the Raft log");
         }
         return log;
     }
@@ -69,7 +69,7 @@ public class LogAppendBenchmark {
         }
         int appended = log.appendEntries(batch);
         if (appended != entries) {
-            throw new IllegalStateException("appended " + appended);
+            throw new IllegalStateException("the Raft log appended only " + appended + " of " + entries + " entries");
         }
         if (next % KEPT_MAX < entries) {
             log.truncatePrefix(next - 1);

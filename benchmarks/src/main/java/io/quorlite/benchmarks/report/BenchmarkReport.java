@@ -30,9 +30,9 @@ final class BenchmarkReport {
                 .append("</style><h1>Quorlite and etcd, side by side</h1><p class=\"how\">")
                 .append(escape(circumstances.sentence()))
                 .append(
-                        "</p><p>Ours to etcd's in each pair: the dot is the median, the line the range. Green is better than etcd.</p>");
+                        "</p><p>Ratio of Quorlite's result to etcd's: the dot is the median over the repetitions," + " and the line is the range. Green is better than etcd.</p>");
         plot(page, "Rate, time, memory", rows, true);
-        plot(page, "Server CPU for each operation, row or event", rows, false);
+        plot(page, "Server CPU time per operation, row or event", rows, false);
         table(page, rows);
         return page.append("</html>\n").toString();
     }
@@ -49,7 +49,7 @@ final class BenchmarkReport {
     }
 
     private static void table(StringBuilder page, List<Row> rows) {
-        page.append("<h2>Medians</h2><table><thead><tr><th>row<th>unit<th>ours<th>etcd<th>ratio")
+        page.append("<h2>Medians</h2><table><thead><tr><th>benchmark<th>unit<th>Quorlite<th>etcd<th>ratio")
                 .append("<th>p50 ms<th>etcd<th>p99 ms<th>etcd<th>CPU µs<th>etcd<th>peak MB<th>etcd</tr></thead>");
         for (Row row : rows) {
             double ratio = Row.medianOf(row.ratios(Repetition::value));

@@ -12,7 +12,7 @@ import java.util.function.ToDoubleFunction;
  */
 public final class MarkdownTable {
     public static final String HEADER = """
-            | row | unit | ours | etcd | ratio (range) | p50 ms, ours | etcd | ratio | p99 ms, ours | etcd | ratio | server CPU µs each, ours | etcd | ratio (range) | peak MB, ours | etcd | errors, ours | etcd |
+            | benchmark | unit | Quorlite | etcd | ratio (range) | p50 ms, Quorlite | etcd | ratio | p99 ms, Quorlite | etcd | ratio | server CPU µs per item, Quorlite | etcd | ratio (range) | peak MB, Quorlite | etcd | errors, Quorlite | etcd |
             | --- | --- | ---: | ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | --- | ---: | ---: | ---: | ---: |""";
 
     private MarkdownTable() {}

@@ -40,13 +40,13 @@ record RowWorkload(String name, Unit unit, Start start) {
         all.addAll(loops("update 1 KiB", (t, keys) -> new Updates(t, keys, 1024)));
         all.addAll(loops("get linearizable", (t, keys) -> Reads.get(t, keys, false)));
         all.addAll(loops("get serializable", (t, keys) -> Reads.get(t, keys, true)));
-        all.add(loop("list 500 (CPU a row)", 1, (t, keys) -> Reads.list(t, 500)));
-        all.add(loop("list all in pages of 500 (CPU a row)", 1, (t, keys) -> Reads.pages(t, 500)));
-        all.add(loop("list all at once (CPU a row)", 1, (t, keys) -> Reads.list(t, 0)));
+        all.add(loop("list 500 (CPU per row)", 1, (t, keys) -> Reads.list(t, 500)));
+        all.add(loop("list all in pages of 500 (CPU per row)", 1, (t, keys) -> Reads.pages(t, 500)));
+        all.add(loop("list all at once (CPU per row)", 1, (t, keys) -> Reads.list(t, 0)));
         all.add(loop("count only", 1, (t, keys) -> Reads.count(t)));
         all.add(loop("lease grant, 16 in flight", 16, (t, keys) -> Leases.grants(t)));
         all.add(loop("lease keep-alive, 16 in flight", 16, (t, keys) -> new KeepAlives(t)));
-        all.add(loop("Kubernetes mix, 16 in flight (CPU a row or write)", 16, KubernetesMix::new));
+        all.add(loop("Kubernetes mix, 16 in flight (CPU per row or write)", 16, KubernetesMix::new));
         all.add(watch(100, 100));
         all.add(watch(100, 500));
         all.add(watch(100, 1000));

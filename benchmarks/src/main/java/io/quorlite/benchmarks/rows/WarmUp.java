@@ -38,7 +38,7 @@ final class WarmUp {
                     .operations();
         }
         System.err.printf(
-                "%s: warmed up for %.0f s, %.0f us of CPU a put at %d in flight%n",
+                "%s: warmed up for %.0f s, %.0f us of CPU per put with %d in flight%n",
                 group.kind().name().toLowerCase(Locale.ROOT), seconds(start), trend.minimum(), IN_FLIGHT);
     }
 

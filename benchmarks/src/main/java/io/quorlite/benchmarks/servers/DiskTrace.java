@@ -37,7 +37,7 @@ final class DiskTrace implements AutoCloseable {
             while (attached(log) < pids.size()) {
                 if (!strace.isAlive() || System.nanoTime() > deadline) {
                     strace.destroy();
-                    throw new IllegalStateException("strace could not watch the servers: " + Files.readString(log));
+                    throw new IllegalStateException("strace could not attach to the servers: " + Files.readString(log));
                 }
                 TimeUnit.MILLISECONDS.sleep(20);
             }

@@ -51,7 +51,7 @@ public final class Scratch {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("clearing " + directory + " up", e);
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 }

@@ -87,7 +87,7 @@ final class Operator implements AutoCloseable {
         member.start();
         double to = sampler.seconds();
         sampler.mark(new Restart(step.node(), from, to, step.kill()));
-        String what = step.kill() ? "killed and started" : "restarted";
+        String what = step.kill() ? "killed and restarted" : "restarted";
         news.accept(String.format(Locale.ROOT, "%s %s in %.1f s", member.name(), what, to - from));
     }
 

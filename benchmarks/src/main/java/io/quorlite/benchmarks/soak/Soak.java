@@ -28,12 +28,11 @@ import picocli.CommandLine.Option;
         name = "soak",
         mixinStandardHelpOptions = true,
         description = {
-            "Keeps three nodes under the steady traffic of a small Kubernetes cluster, and fails if memory, file descriptors, threads, disk or"
-                    + " latency go on rising, or if any answer is wrong.",
+            "Runs three nodes under the steady traffic of a small Kubernetes cluster. Fails if" + " memory, file descriptors, threads, disk use or latency keep growing, or if any response" + " is wrong.",
             "",
             LeakDetector.RULE,
             "",
-            "Ctrl-C ends the nodes and judges what there is. Exits with 0 for a run that passed, with 1 for one that failed."
+            "Ctrl-C stops the nodes and evaluates the samples so far. The exit code is 0 if the run" + " passed, and 1 if it failed."
         })
 public final class Soak implements Callable<Integer> {
     private static final int HOURS_MAX = 1_000;
@@ -47,29 +46,29 @@ public final class Soak implements Callable<Integer> {
     @Option(
             names = "--hours",
             defaultValue = "1",
-            description = "How long, such as 8 or 0.1 (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration in hours, such as 8 or 0.1 (default: ${DEFAULT-VALUE}).")
     private double hours;
 
-    @Option(names = "--rate", defaultValue = "60", description = "Requests a second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "60", description = "Sets the number of requests per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--leak",
             defaultValue = "NONE",
             description =
-                    "Has the second node lose something time and again, to see that it is found: ${COMPLETION-CANDIDATES}.")
+                    "Injects a resource leak into the second node, to verify that the test detects it:" + " ${COMPLETION-CANDIDATES}.")
     private Leak leak = Leak.NONE;
 
     @Option(
             names = "--again",
             paramLabel = "FILE",
-            description = "Judges and draws the run in this soak.json again, and runs nothing.")
+            description = "Evaluates and plots the run that is saved in this soak.json, instead of starting a new run.")
     private @Nullable Path again;
 
-    @Option(names = "--dir", description = "Where the nodes' data goes (default: a new folder under target).")
+    @Option(names = "--dir", description = "Sets the directory for the nodes' data (default: a new folder under target).")
     private @Nullable Path directory;
 
-    @Option(names = "--out", description = "Where soak.json, soak.svg and the nodes' logs go (default: target/soak).")
+    @Option(names = "--out", description = "Sets the directory for soak.json, soak.svg and the nodes' logs (default: target/soak).")
     private @Nullable Path out;
 
     public static void main(String[] arguments) {
@@ -78,7 +77,7 @@ public final class Soak implements Callable<Integer> {
         // On Ctrl-C, end the run as if its time were up, and exit after the result has been reported.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!status.isDone()) {
-                System.out.println("interrupted: what there is so far is judged");
+                System.out.println("interrupted; evaluating the samples so far");
             }
             soak.alarm.stop();
             Runtime.getRuntime().halt(status.join());
@@ -96,10 +95,10 @@ public final class Soak implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (!(hours > 0 && hours <= HOURS_MAX)) {
-            throw refusal("--hours is more than 0 and at most " + HOURS_MAX + ", such as 8 or 0.1");
+            throw refusal("--hours must be more than 0 and at most " + HOURS_MAX + ", such as 8 or 0.1");
         }
         if (rate < 1 || rate > RATE_MAX) {
-            throw refusal("--rate is 1 to " + RATE_MAX);
+            throw refusal("--rate must be between 1 and " + RATE_MAX);
         }
         Path target = root.resolve("benchmarks/target");
         Path results = out == null ? target.resolve("soak") : out;
@@ -110,7 +109,7 @@ public final class Soak implements Callable<Integer> {
             if (!alarm.isRaised()) {
                 throw e;
             }
-            System.out.println("ended before there was anything to judge");
+            System.out.println("the run was stopped before there were samples to evaluate");
             return 1;
         }
         SoakVerdict verdict = new SoakVerdict(run.facts().wrong(), LeakDetector.findings(run.recording()));
@@ -128,12 +127,12 @@ public final class Soak implements Callable<Integer> {
 
     private SoakJson.Run read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw refusal("there is no file " + file);
+            throw refusal("file not found: " + file);
         }
         try {
             return SoakJson.read(Files.readString(file));
         } catch (JsonParseException e) {
-            throw refusal(file + " is no soak.json");
+            throw refusal(file + " is not a valid soak.json file");
         }
     }
 
@@ -148,13 +147,13 @@ public final class Soak implements Callable<Integer> {
         SoakJson.Facts facts = run.facts();
         System.out.printf(
                 Locale.ROOT,
-                "%n%s%n%,d requests answered, %,d not, %,d changes on every watch, %d restarts, %d backups verified%n",
+                "%n%s%n%,d requests succeeded, %,d failed or were dropped, %,d key changes checked on" + " every watch, %d restarts, %d backups verified%n",
                 VerdictTable.of(verdict, run.recording().nodes()),
                 facts.answered(),
                 facts.refused(),
                 facts.changes(),
                 run.recording().marks().size(),
                 facts.backups());
-        System.out.println("also in " + folder + ": soak.svg, soak.json, the nodes' logs");
+        System.out.println("wrote soak.svg, soak.json and the nodes' logs to " + folder);
     }
 }

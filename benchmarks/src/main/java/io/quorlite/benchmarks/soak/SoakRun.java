@@ -46,7 +46,7 @@ final class SoakRun {
     SoakJson.Run run(Schedule schedule, int perSecond, Leak leak, BenchmarkEnvironment circumstances)
             throws IOException, InterruptedException {
         try (Members members = new Members(launcher, data, leak, schedule.seconds())) {
-            say("three nodes begin in " + members.folder());
+            say("starting three nodes in " + members.folder());
             members.form();
             Queue<String> news = new ConcurrentLinkedQueue<>();
             List<MemberClient> apis = new ArrayList<>();

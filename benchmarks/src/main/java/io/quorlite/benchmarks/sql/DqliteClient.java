@@ -76,7 +76,7 @@ final class DqliteClient implements BenchmarkConnection {
     public long value(String sql, Object... parameters) throws SQLException {
         DqliteRows found = translated(() -> connection.query(sql, parameters));
         if (found.count() == 0) {
-            throw new SQLException("nothing found by " + sql);
+            throw new SQLException("the query returned no rows: " + sql);
         }
         return found.lastInteger();
     }

@@ -50,7 +50,7 @@ final class JdbcClient implements BenchmarkConnection {
     public long value(String sql, Object... parameters) throws SQLException {
         try (ResultSet found = prepared(sql, parameters).executeQuery()) {
             if (!found.next()) {
-                throw new SQLException("nothing found by " + sql);
+                throw new SQLException("the query returned no rows: " + sql);
             }
             return found.getLong(1);
         }

@@ -23,46 +23,46 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sql",
         mixinStandardHelpOptions = true,
-        description = "Measures SQL databases on three nodes beside plain SQLite and dqlite.")
+        description = "Compares SQL performance of a three-node Quorlite cluster with plain SQLite and dqlite.")
 public final class Sql implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--dqlite", description = "What .ci/install-dqlite builds; without it dqlite is left out.")
+    @Option(names = "--dqlite", description = "Sets the path of the dqlite server that .ci/install-dqlite builds. Without it, dqlite is" + " not measured.")
     private @Nullable Path dqlite;
 
-    @Option(names = "--no-dqlite", hidden = true, description = "Why there is no --dqlite.")
-    private String noDqlite = "no --dqlite";
+    @Option(names = "--no-dqlite", hidden = true, description = "Gives the reason why dqlite is not measured, for the report.")
+    private String noDqlite = "--dqlite was not given";
 
     @Option(
             names = "--rows",
             split = ";",
             paramLabel = "WORDS",
-            description = "Only rows whose names contain one of these, for example 'insert;scan' (default: all).")
+            description = "Runs only the benchmarks whose names contain one of these strings, for example" + " 'insert;scan' (default: all).")
     private List<String> rows = List.of("");
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Repetitions a row (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Of a repetition (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "2", description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--warm-up",
             defaultValue = "60",
-            description = "Seconds of writes to our nodes before the first row (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration of the warm-up writes to Quorlite, in seconds (default: ${DEFAULT-VALUE}).")
     private double warmUpSeconds;
 
     @Option(
             names = "--update-seconds",
             defaultValue = "10",
-            description = "How long the UPDATE takes beside which keys are put (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration of the long UPDATE during which put latency is measured, in seconds" + " (default: ${DEFAULT-VALUE}).")
     private double updateSeconds;
 
-    @Option(names = "--dir", description = "Where all data goes (default: a new folder under target).")
+    @Option(names = "--dir", description = "Sets the directory for the data of all systems (default: a new folder under target).")
     private @Nullable Path directory;
 
-    @Option(names = "--out", description = "Where sql.json goes (default: target/sql).")
+    @Option(names = "--out", description = "Sets the directory for sql.json (default: target/sql).")
     private @Nullable Path out;
 
     public static void main(String[] arguments) {
@@ -106,7 +106,7 @@ public final class Sql implements Callable<Integer> {
             Path folder = out == null ? root.resolve("benchmarks/target/sql") : out;
             Files.createDirectories(folder);
             Files.writeString(folder.resolve("sql.json"), json(circumstances, seen));
-            System.err.println("also in " + folder + ": sql.json");
+            System.err.println("wrote sql.json to " + folder);
         }
         return 0;
     }
@@ -138,7 +138,7 @@ public final class Sql implements Callable<Integer> {
 
     private String dqliteVersion() throws IOException {
         return dqlite == null
-                ? "left out: " + noDqlite
+                ? "not measured: " + noDqlite
                 : "Debian's package "
                         + Files.readString(dqlite.resolveSibling("version")).strip();
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  */
 final class SqlTable {
     static final String HEADER = """
-            | row | unit | ours | SQLite | dqlite | ours to SQLite (range) | ours to dqlite (range) | goal | p50 ms, ours | SQLite | dqlite | p99 ms, ours | SQLite | dqlite | repeated, ours | SQLite | dqlite |
+            | benchmark | unit | Quorlite | SQLite | dqlite | ratio to SQLite (range) | ratio to dqlite (range) | target | p50 ms, Quorlite | SQLite | dqlite | p99 ms, Quorlite | SQLite | dqlite | retries, Quorlite | SQLite | dqlite |
             | --- | --- | ---: | ---: | ---: | --- | --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |""";
 
     private SqlTable() {}

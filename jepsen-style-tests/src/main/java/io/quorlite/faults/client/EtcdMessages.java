@@ -94,7 +94,7 @@ final class EtcdMessages {
         } else if (part instanceof StoreRequest.Txn nested) {
             return op.setRequestTxn(txn(nested)).build();
         }
-        throw new IllegalArgumentException("not a part of a transaction: " + part);
+        throw new IllegalArgumentException("this request is not allowed inside a transaction: " + part);
     }
 
     private static io.quorlite.etcd.proto.rpc.Compare compare(TxnCondition compare) {

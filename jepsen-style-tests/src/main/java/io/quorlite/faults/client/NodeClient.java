@@ -141,7 +141,7 @@ public final class NodeClient implements AutoCloseable {
         } else if (request instanceof StoreRequest.LeaseKeepAlive keepAlive) {
             return keepAlive(keepAlive, millis);
         }
-        throw new IllegalArgumentException("not a call of the store: " + request);
+        throw new IllegalArgumentException("unsupported etcd request: " + request);
     }
 
     private Response keepAlive(StoreRequest.LeaseKeepAlive request, long millis) {
@@ -192,7 +192,7 @@ public final class NodeClient implements AutoCloseable {
             return builder.sslContext(keys.context()).build();
         } catch (IOException | IllegalArgumentException e) {
             throw Status.UNAVAILABLE
-                    .withDescription(node + " is no member")
+                    .withDescription("cannot load the client certificate of " + node + ", which is probably not a member at the moment")
                     .withCause(new ConnectException(e.getMessage())) // nothing was sent
                     .asRuntimeException();
         }
@@ -220,7 +220,7 @@ public final class NodeClient implements AutoCloseable {
         @Override
         public void onCompleted() {
             first.completeExceptionally(Status.UNKNOWN
-                    .withDescription("the stream ended without an answer")
+                    .withDescription("the stream closed without a response")
                     .asRuntimeException());
         }
     }

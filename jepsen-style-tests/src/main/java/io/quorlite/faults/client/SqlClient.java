@@ -52,7 +52,7 @@ public final class SqlClient implements AutoCloseable {
                 handleFailure(e);
             }
         }
-        throw new IllegalStateException("no database after " + TRIES_MAX + " tries", last);
+        throw new IllegalStateException("cannot set up the SQL database after " + TRIES_MAX + " attempts", last);
     }
 
     /**

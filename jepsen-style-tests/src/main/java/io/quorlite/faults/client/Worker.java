@@ -56,7 +56,7 @@ public final class Worker implements AutoCloseable {
         /** Returns the response. The call must have succeeded. */
         public Response answer() {
             if (response == null) {
-                throw new IllegalStateException("no answer: " + this);
+                throw new IllegalStateException("the call has no response: " + this);
             }
             return response;
         }

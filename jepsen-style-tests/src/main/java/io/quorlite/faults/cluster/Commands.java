@@ -18,7 +18,7 @@ public final class Commands {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int code = process.waitFor();
         if (code != 0) {
-            throw new IOException(String.join(" ", command) + " ended with " + code + ": " + output.strip());
+            throw new IOException(String.join(" ", command) + " exited with code " + code + ": " + output.strip());
         }
         return output;
     }

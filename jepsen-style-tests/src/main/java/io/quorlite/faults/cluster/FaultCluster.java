@@ -202,7 +202,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      */
     public PeerNetwork network() {
         if (network == null) {
-            throw new IllegalStateException("members speak TLS with each other");
+            throw new IllegalStateException("link faults are unavailable, because the members use TLS");
         }
         return network;
     }
@@ -214,7 +214,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      */
     public MembershipCommands joining() {
         if (joining == null) {
-            throw new IllegalStateException("the members of this cluster are fixed");
+            throw new IllegalStateException("cannot change the membership of a cluster that was started with --initial-cluster");
         }
         return joining;
     }
@@ -248,7 +248,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     public LoopDisk disk(int node, String forWhat) {
         LoopDisk disk = disks.get(node);
         if (disk == null) {
-            throw new IllegalStateException("no disks of their own for " + forWhat);
+            throw new IllegalStateException("cannot simulate " + forWhat + ": the nodes do not have their own file systems");
         }
         return disk;
     }
@@ -347,12 +347,12 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     public void awaitHealth(List<Integer> members, Duration limit) throws InterruptedException {
         int leader = awaitLeader(limit); // query once: the leader may change at any time
         if (leader < 0) {
-            throw new AssertionError("waited " + limit.toSeconds() + " s in vain for: a leader");
+            throw new AssertionError("timed out after " + limit.toSeconds() + " s waiting for a leader");
         }
         StatusResponse leading = status(leader);
         long goal = leading == null ? 0 : leading.getRaftIndex();
         for (int member : members) {
-            Waiting.until(name(member) + " at index " + goal, limit, () -> {
+            Waiting.until(name(member) + " to apply log index " + goal, limit, () -> {
                 StatusResponse status = status(member);
                 return status != null && status.getLeader() != 0 && status.getRaftAppliedIndex() >= goal;
             });

@@ -45,7 +45,7 @@ public final class LoopDisk implements AutoCloseable {
 
     public void powerOn() throws IOException, InterruptedException {
         Waiting.until(
-                mount + " is not in use", Duration.ofSeconds(10), () -> Commands.succeeds("umount", mount.toString()));
+                mount + " to be unmounted", Duration.ofSeconds(10), () -> Commands.succeeds("umount", mount.toString()));
         mount();
     }
 
@@ -59,7 +59,7 @@ public final class LoopDisk implements AutoCloseable {
                             "fallocate", "-l", Long.toString(rest), balloon().toString());
         }
         if (!taken) {
-            throw new IOException("no file takes the rest of " + mount);
+            throw new IOException("cannot allocate a file that fills the free space of " + mount);
         }
     }
 
@@ -80,7 +80,7 @@ public final class LoopDisk implements AutoCloseable {
     public void close() throws IOException {
         try {
             Waiting.until(
-                    mount + " is not in use",
+                    mount + " to be unmounted",
                     Duration.ofSeconds(10),
                     () -> Commands.succeeds("umount", mount.toString()));
             Files.deleteIfExists(image);

@@ -143,7 +143,7 @@ public final class MembershipCommands {
                 return other;
             }
         }
-        throw new AssertionError("no member runs that " + name(node) + " could join by");
+        throw new AssertionError(name(node) + " cannot join, because no other member is running");
     }
 
     /**

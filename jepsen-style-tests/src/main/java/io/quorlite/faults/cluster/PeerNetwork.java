@@ -113,7 +113,7 @@ public final class PeerNetwork implements AutoCloseable {
             }
             Thread.sleep(10);
         }
-        throw new IOException("nobody has dialled member " + Long.toHexString(id));
+        throw new IOException("the proxy cannot identify member " + Long.toHexString(id) + ", because no peer has connected to it");
     }
 
     private void forget(Socket socket) {

@@ -83,7 +83,7 @@ public final class History {
         private long nanos;
 
         void add(HistoryLine line) {
-            check(line.nanos() >= nanos, line, "time runs backwards");
+            check(line.nanos() >= nanos, line, "the timestamp is earlier than the previous line's");
             nanos = line.nanos();
             if (line instanceof HistoryLine.Invoked invoked) {
                 invoked(invoked);
@@ -95,7 +95,7 @@ public final class History {
             } else if (line instanceof HistoryLine.WatchHeard heard) {
                 OpenWatch watch = watches.get(heard.watch());
                 if (watch == null) {
-                    throw malformed(line, "no such watch");
+                    throw malformed(line, "message for a watch that was never opened");
                 }
                 watch.messages().add(new Watch.Message(index, heard));
             }
@@ -103,7 +103,7 @@ public final class History {
         }
 
         private void invoked(HistoryLine.Invoked line) {
-            check(!outstanding.containsKey(line.process()), line, "process has a call outstanding or is over");
+            check(!outstanding.containsKey(line.process()), line, "the process already has a call in flight, or continues after an unknown outcome");
             outstanding.put(line.process(), operations.size());
             operations.add(new Operation(
                     line.process(),
@@ -121,7 +121,7 @@ public final class History {
         private void completed(HistoryLine.Completed line) {
             Integer position = outstanding.remove(line.process());
             if (position == null || position == CLOSED) {
-                throw malformed(line, "process has no call outstanding");
+                throw malformed(line, "completion for a process that has no call in flight");
             }
             boolean unknown = line.outcome() == CallOutcome.INFO;
             if (unknown) {

@@ -44,7 +44,7 @@ final class HistoryJson {
             line = GSON.fromJson(text, HistoryLine.class);
         } catch (RuntimeException e) {
             // Gson propagates exceptions from record constructors
-            throw new JsonParseException("not a line of a history", e);
+            throw new JsonParseException("not a valid history line", e);
         }
         if (line == null) {
             throw new JsonParseException("empty line");
@@ -82,7 +82,7 @@ final class HistoryJson {
                     TypeAdapter<? extends T> adapter = (TypeAdapter<? extends T>) gson.getAdapter(member);
                     byClass.put(member, adapter);
                     if (byType.put(nameOf(member), adapter) != null) {
-                        throw new IllegalStateException("two records of one name: " + member);
+                        throw new IllegalStateException("two record classes have the same JSON type tag: " + member);
                     }
                 }
             }
@@ -103,7 +103,7 @@ final class HistoryJson {
         public void write(JsonWriter out, T value) throws IOException {
             TypeAdapter<T> adapter = (TypeAdapter<T>) byClass.get(value.getClass());
             if (adapter == null) {
-                throw new IllegalArgumentException("no member of the family: " + value.getClass());
+                throw new IllegalArgumentException("no JSON adapter for " + value.getClass());
             }
             JsonObject tagged = new JsonObject();
             tagged.addProperty(TYPE, nameOf(value.getClass()));

@@ -153,7 +153,7 @@ public final class HistoryRecorder implements Closeable {
             out.write(text);
             out.write('\n');
         } catch (IOException e) {
-            throw new UncheckedIOException("writing the history", e);
+            throw new UncheckedIOException("cannot write the history", e);
         }
     }
 }

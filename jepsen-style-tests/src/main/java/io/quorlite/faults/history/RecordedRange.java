@@ -18,7 +18,7 @@ public record RecordedRange(String key, String end) {
     public static RecordedRange prefix(String prefix) {
         int last = prefix.length() - 1;
         if (last < 0 || prefix.charAt(last) == 0xff) {
-            throw new IllegalArgumentException("no simple end of prefix: " + prefix);
+            throw new IllegalArgumentException("a key prefix must not be empty or end with 0xff: " + prefix);
         }
         return new RecordedRange(prefix, prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
     }

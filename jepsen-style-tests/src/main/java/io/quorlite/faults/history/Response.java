@@ -50,7 +50,7 @@ public sealed interface Response {
             } else if (part instanceof TxnResult txn) {
                 return new TxnResult(0, txn.succeeded(), txn.responses());
             }
-            throw new IllegalArgumentException("not a part of a transaction's answer: " + part);
+            throw new IllegalArgumentException("this response cannot be nested in a transaction's response: " + part);
         }
     }
 

@@ -45,7 +45,7 @@ public final class AgentJar {
                     .toURI()
                     .toString();
         } catch (URISyntaxException e) {
-            throw new IOException("where is " + known + "?", e);
+            throw new IOException("cannot locate the jar or folder that contains " + known, e);
         }
     }
 }

@@ -24,7 +24,7 @@ final class ApplyMutants {
         return List.of(
                 Mutant.of(
                                 "entry-skipped",
-                                "one member leaves out one entry in forty",
+                                "one member skips one log entry in forty",
                                 "register",
                                 Rewrite.advice(
                                         DATASTORE + "StoreReplica",
@@ -33,30 +33,30 @@ final class ApplyMutants {
                         .onOneNode(),
                 Mutant.of(
                                 "applied-again",
-                                "entries that the database has are applied again after a restart",
+                                "entries that the database already contains are applied again after a restart",
                                 "register",
                                 Rewrite.advice(DATASTORE + "AppliedIndex", isConstructor(), AppliedAgain.class))
                         .under("kill-one", 15),
                 Mutant.of(
                                 "sent-again",
-                                "a command that may be in the log is proposed a second time",
+                                "a command of unknown outcome is proposed again",
                                 "watch",
                                 Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", SentAgain.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                                 "unknown-told-as-failed",
-                                "a command that may be in the log is told to be refused",
+                                "a command of unknown outcome is reported as rejected",
                                 "watch",
                                 Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", ToldAsFailed.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                         "mod-revision-ignored",
-                        "a transaction's condition on a modification revision always holds",
+                        "a transaction's comparison of a modification revision always succeeds",
                         "bank",
                         Rewrite.advice("io.quorlite.mvcc.CompareEvaluator", "holdsFor", ModRevisionIgnored.class)),
                 Mutant.of(
                         "put-without-previous",
-                        "a put does not return the version before, though asked",
+                        "a put omits the requested previous value",
                         "watch",
                         Rewrite.advice(
                                 "io.quorlite.mvcc.ChangeWriter",
@@ -64,7 +64,7 @@ final class ApplyMutants {
                                 PreviousLost.class)),
                 Mutant.of(
                         "put-revision-one-low",
-                        "a put is answered with the revision before its own",
+                        "a put's response has a revision that is one too low",
                         "watch",
                         Rewrite.advice(
                                 "io.quorlite.mvcc.ChangeWriter", named("put").and(takesArguments(2)), OneLow.class)),
@@ -96,7 +96,7 @@ final class ApplyMutants {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean again(@Advice.This Object entry) {
             ((ProposalListener) entry)
-                    .refused(new ReplicationException(ReplicationException.Kind.NOT_LEADER, "a mutant"));
+                    .refused(new ReplicationException(ReplicationException.Kind.NOT_LEADER, "error injected by a mutant"));
             return true;
         }
     }
@@ -105,7 +105,7 @@ final class ApplyMutants {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean refuse(@Advice.This Object entry) {
             ((ProposalListener) entry)
-                    .refused(new ReplicationException(ReplicationException.Kind.OVERLOADED, "a mutant"));
+                    .refused(new ReplicationException(ReplicationException.Kind.OVERLOADED, "error injected by a mutant"));
             return true;
         }
     }

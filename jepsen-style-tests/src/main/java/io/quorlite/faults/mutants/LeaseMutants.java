@@ -18,7 +18,7 @@ final class LeaseMutants {
         return List.of(
                 Mutant.of(
                                 "lease-by-any-clock",
-                                "members that do not lead keep clocks, which hear of no renewal, and end leases by them",
+                                "followers, which see no renewals, expire leases by their own clocks",
                                 "lease",
                                 Rewrite.advice(DEADLINES, "granted", AlwaysLeading.class),
                                 Rewrite.advice(KEEPER, "tick", InSomeTerm.class),
@@ -30,23 +30,23 @@ final class LeaseMutants {
                         .under("none", 15),
                 Mutant.of(
                         "lease-without-end",
-                        "leases never end by themselves",
+                        "leases never expire",
                         "lease",
                         Rewrite.advice(DEADLINES, "expired", NoneExpired.class)),
                 Mutant.of(
                                 "lease-cut-by-new-leader",
-                                "a new leader gives leases one and a half seconds less",
+                                "a new leader shortens leases by 1.5 s",
                                 "lease",
                                 Rewrite.advice(DEADLINES, "promote", CutShort.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                         "lease-renewal-forgotten",
-                        "a renewal is answered and forgotten",
+                        "a lease renewal is acknowledged but has no effect",
                         "lease",
                         Rewrite.advice(DEADLINES, "expireAt", Skip.ReturningNothing.class)),
                 Mutant.of(
                         "lease-keys-left",
-                        "keys are not attached to their leases, and stay when those end",
+                        "keys are not attached to their leases, and outlive them",
                         "lease",
                         Rewrite.advice("io.quorlite.mvcc.ChangeWriter", "moveLease", Skip.ReturningNothing.class)));
     }

@@ -21,21 +21,21 @@ public final class LogMutants {
                         .under("power-all", 15),
                 Mutant.of(
                                 "vote-unsynced",
-                                "a vote is given before it is synced",
+                                "a vote is granted before it is synced",
                                 "register",
                                 Rewrite.advice(LOG + "VoteStore", "save", Voting.class),
                                 Rewrite.advice(LOG + "LocalDisk$LocalFile", "force", UnsyncedWhileVoting.class))
                         .under("power-all", 20),
                 Mutant.of(
                                 "commit-by-one",
-                                "an entry counts as committed as soon as one member has it",
+                                "an entry commits as soon as one member has it",
                                 "register",
                                 Rewrite.advice(
                                         "io.quorlite.sofajraft.entity.Ballot", "isGranted", Skip.ReturningTrue.class))
                         .under("partition-leader", 20),
                 Mutant.of(
                                 "checkpoint-unsynced",
-                                "the log is cut below what the database has durably",
+                                "the Raft log is compacted beyond the durable state of the database",
                                 "append",
                                 Rewrite.advice("io.quorlite.sqlite.Checkpointer", "persist", NothingPersisted.class))
                         .under("power-all", 20),

@@ -25,7 +25,7 @@ public record Mutant(
     public Mutant {
         rewrites = List.copyOf(rewrites);
         if (rewrites.isEmpty()) {
-            throw new IllegalArgumentException(name + " changes nothing");
+            throw new IllegalArgumentException("mutant " + name + " does not modify any method");
         }
     }
 

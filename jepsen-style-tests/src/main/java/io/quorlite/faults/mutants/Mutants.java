@@ -28,6 +28,6 @@ public final class Mutants {
         return all().stream()
                 .filter(mutant -> mutant.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no mutant is called " + name));
+                .orElseThrow(() -> new IllegalArgumentException("unknown mutant: " + name));
     }
 }

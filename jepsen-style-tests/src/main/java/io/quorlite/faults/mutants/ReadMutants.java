@@ -20,7 +20,7 @@ final class ReadMutants {
         return List.of(
                 Mutant.of(
                                 "read-unconfirmed",
-                                "a leader answers linearizable reads without asking whether it still leads, and leads on when cut off",
+                                "a leader serves linearizable reads without confirming its leadership, and does not step" + " down when partitioned",
                                 "register",
                                 Rewrite.withoutCalls(ENGINE, "readLeader", "getQuorum"),
                                 // Otherwise the leader would step down before the others elect a new one.
@@ -28,28 +28,28 @@ final class ReadMutants {
                         .under("partition-leader", 12),
                 Mutant.of(
                                 "read-from-here",
-                                "linearizable reads are answered as serializable ones",
+                                "linearizable reads are served as serializable reads",
                                 "register",
                                 Rewrite.advice("io.quorlite.datastore.AppliedBarriers", "pass", NoBarrier.class))
                         .under("partition-one", 15),
                 Mutant.of(
                         "rows-one-revision-old",
-                        "a read's header names one revision, its rows are of the one before",
+                        "a read's rows are one revision older than its header",
                         "register",
                         Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), OneRevisionOld.class)),
                 Mutant.of(
                         "page-of-now",
-                        "a read at an older revision finds the newest rows",
+                        "a read at an old revision returns the latest rows",
                         "kubernetes",
                         Rewrite.advice(EVALUATOR, "stream", OfNow.class)),
                 Mutant.of(
                         "count-one-high",
-                        "a read counts one key too many",
+                        "a read's count is one too high",
                         "kubernetes",
                         Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), CountHigh.class)),
                 Mutant.of(
                         "header-one-high",
-                        "a read's header names the revision after the one it was read at",
+                        "a read's header revision is one too high",
                         "kubernetes",
                         Rewrite.advice(EVALUATOR, named("range").and(takesArguments(6)), HeaderHigh.class)));
     }

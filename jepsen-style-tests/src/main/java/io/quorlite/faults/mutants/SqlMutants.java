@@ -9,7 +9,7 @@ final class SqlMutants {
     static List<Mutant> all() {
         return List.of(Mutant.of(
                 "sql-conflict-unseen",
-                "an SQL transaction is kept although others changed what it had read",
+                "an SQL transaction commits although another one changed the data that it read",
                 "sql-bank",
                 // with a constant result hash, changed results appear unchanged
                 Rewrite.advice("io.quorlite.sql.ResultHash", "value", Skip.ReturningNothing.class)));

@@ -21,43 +21,43 @@ final class WatchMutants {
         return List.of(
                 Mutant.of(
                         "event-lost-at-catch-up",
-                        "a watch that catches up misses the first event of a round",
+                        "a lagging watch misses the first event of each batch while it catches up",
                         "watch",
                         Rewrite.advice(WATCH + "CatchUpRound", "firstAtOrAfter", FirstLost.class)),
                 Mutant.of(
                         "event-told-twice",
-                        "one message of events in fifty is sent twice",
+                        "one event message in fifty is sent twice",
                         "watch",
                         Rewrite.advice(WATCH + "HubStream", "deliver", Twice.class)),
                 Mutant.of(
                         "revision-split",
-                        "a revision's events are spread over two messages",
+                        "a revision's events are split over two messages",
                         "watch",
                         Rewrite.advice(WATCH + "HubStream", "deliver", Split.class)),
                 Mutant.of(
                         "progress-ahead",
-                        "a progress notification names a revision that was not told yet",
+                        "a progress notification reports a revision that was not delivered yet",
                         "watch",
                         Rewrite.advice(WATCH + "HubStream", "deliver", ProgressAhead.class)),
                 Mutant.of(
                         "wrong-previous-version",
-                        "an event shows the new version as the one before",
+                        "an event's previous value is the new value",
                         "watch",
                         Rewrite.advice(WATCH + "EventMatcher", "share", WrongPrevious.class)),
                 Mutant.of(
                         "filter-ignored",
-                        "a watch is told of kinds of events that it does not want",
+                        "a watch receives event types that it filtered out",
                         "watch",
                         Rewrite.advice(WATCH + "WatcherGroup", "accepts", Skip.ReturningTrue.class)),
                 Mutant.of(
                         "deletion-untold",
-                        "watches are not told of deletions",
+                        "watches receive no delete events",
                         "watch",
                         Rewrite.advice(
                                 WATCH + "EventMatcher", named("match").and(takesArguments(3)), DeletionUntold.class)),
                 Mutant.of(
                                 "gap-after-copy",
-                                "live watches miss what came with an installed copy of the database",
+                                "up-to-date watches miss the revisions of an installed snapshot",
                                 "watch",
                                 Rewrite.advice(WATCH + "WatchHub", "reset", Advanced.class))
                         .under("pause-one", 25));

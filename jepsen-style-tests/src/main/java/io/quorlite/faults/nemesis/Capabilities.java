@@ -35,7 +35,7 @@ public final class Capabilities {
                 Need.SYSCALLS,
                 Commands.succeeds("strace", "-f", "-o", "/dev/null", "-e", "trace=fsync", "true")
                         ? null
-                        : "strace is not installed, or may not trace here");
+                        : "strace is not installed, or is not permitted to trace processes");
         return found;
     }
 
@@ -54,7 +54,7 @@ public final class Capabilities {
         try {
             return WallClock.problem(WallClock.compile(scratch.resolve("probe-clock")));
         } catch (IOException e) {
-            return "a wall clock of one's own cannot be made (Debian's package gcc): " + e.getMessage();
+            return "cannot build or load the library that fakes the wall clock (needs Debian's package gcc): " + e.getMessage();
         }
     }
 
@@ -62,12 +62,12 @@ public final class Capabilities {
         Path mount = scratch.resolve("probe");
         try (LoopDisk disk = new LoopDisk(scratch.resolve("probe.img"), mount, 16L << 20)) {
             Path file = disk.path().resolve("unsynced");
-            Files.writeString(file, "what was not synced must be gone");
+            Files.writeString(file, "this unsynced file must not survive the simulated power loss");
             disk.powerOff();
             disk.powerOn();
-            return Files.exists(file) ? "a stopped file system keeps what was not synced" : null;
+            return Files.exists(file) ? "a simulated power loss does not discard unsynced data on this machine" : null;
         } catch (IOException e) {
-            return "a file system cannot be mounted by loop and stopped: " + e.getMessage();
+            return "cannot loop-mount a file system and simulate a power loss on it: " + e.getMessage();
         }
     }
 }

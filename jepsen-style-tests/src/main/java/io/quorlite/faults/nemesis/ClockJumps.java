@@ -42,7 +42,7 @@ final class ClockJumps implements Fault {
                         .append(wrong.words());
             }
         }
-        return what.isEmpty() ? "nobody" : what.toString();
+        return what.isEmpty() ? "no node" : what.toString();
     }
 
     @Override

@@ -61,7 +61,7 @@ final class Corruption implements Fault {
             hit = random.nextInt(cluster.size());
         }
         if (!cluster.node(hit).isAlive()) {
-            return FaultCluster.name(hit) + " (down already)";
+            return FaultCluster.name(hit) + " (already down)";
         }
         if (kind == Kind.DATABASE && random.nextBoolean()) {
             // a clean stop leaves all data in the database file, so the WAL cannot mask the corruption
@@ -71,7 +71,7 @@ final class Corruption implements Fault {
         }
         Path file = largest(cluster.node(hit).dataDirectory().resolve(kind.place));
         if (file == null) {
-            return FaultCluster.name(hit) + " (no such file yet)";
+            return FaultCluster.name(hit) + " (no file to corrupt yet)";
         }
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
             kind.deed.harm(open, random);

@@ -77,7 +77,7 @@ public enum FaultKind {
             kinds.add(Arrays.stream(values())
                     .filter(kind -> kind.argument().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no fault is called " + name)));
+                    .orElseThrow(() -> new IllegalArgumentException("unknown fault: " + name)));
         }
         return List.copyOf(kinds);
     }

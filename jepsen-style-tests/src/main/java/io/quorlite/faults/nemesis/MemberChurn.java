@@ -39,7 +39,7 @@ final class MemberChurn implements Fault {
         }
         boolean done = cluster.joining().isMember(hit) && begin();
         return change.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + FaultCluster.name(hit)
-                + (done ? "" : ": refused");
+                + (done ? "" : ": rejected");
     }
 
     private boolean begin() throws IOException, InterruptedException {

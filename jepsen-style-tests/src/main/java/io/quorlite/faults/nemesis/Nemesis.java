@@ -52,7 +52,7 @@ public final class Nemesis {
             thread.join();
         }
         if (failure != null) {
-            throw new IOException("the nemesis failed", failure);
+            throw new IOException("injecting or healing a fault failed", failure);
         }
         return count;
     }

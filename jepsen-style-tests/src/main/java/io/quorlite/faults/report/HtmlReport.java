@@ -93,7 +93,7 @@ final class HtmlReport {
     private static String resource(String name) throws IOException {
         try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("not in the jar: " + name);
+                throw new IllegalStateException("resource not found on the class path: " + name);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

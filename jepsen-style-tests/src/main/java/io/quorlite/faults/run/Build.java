@@ -50,7 +50,7 @@ final class Build {
                     .sorted()
                     .toList();
             if (jars.isEmpty()) {
-                throw new IOException("no jars of a node below " + target);
+                throw new IOException("cannot find the node's jars in " + target);
             }
             return jars;
         }

@@ -17,10 +17,10 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
     public Cell {
         faults = workload == Workload.MEMBERSHIP ? withMembers(faults) : List.copyOf(faults);
         if (faults.contains(FaultKind.MEMBERS) && faults.stream().anyMatch(FaultKind::needsLinks)) {
-            throw new IllegalArgumentException("members that go and come speak TLS: their links cannot be harmed");
+            throw new IllegalArgumentException("membership changes cannot be combined with faults of network links: they need TLS, which" + " the link proxies do not support");
         }
         if (nodes < 1 || seconds < 1) {
-            throw new IllegalArgumentException(nodes + " nodes for " + seconds + " s");
+            throw new IllegalArgumentException("a run needs at least 1 node and 1 s, but got " + nodes + " nodes and " + seconds + " s");
         }
     }
 
@@ -35,7 +35,7 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
                 return new Cell(known, FaultKind.parse(nemesis), nodes, seconds, seed);
             }
         }
-        throw new IllegalArgumentException("no workload is called " + workload);
+        throw new IllegalArgumentException("unknown workload: " + workload);
     }
 
     private static List<FaultKind> withMembers(List<FaultKind> faults) {

@@ -53,7 +53,7 @@ final class CellRunner {
             }
             return passed;
         } catch (ExecutionException e) {
-            throw new IOException("the cells could not be run", e.getCause());
+            throw new IOException("cannot execute the runs", e.getCause());
         } finally {
             threads.shutdownNow();
         }
@@ -98,14 +98,14 @@ final class CellRunner {
         ledger.add(result);
         print.println(result.line());
         if (result.kind() != Verdict.Kind.VALID) {
-            print.println("         again: " + cell.command());
-            print.println("         look:  " + folder.resolve("report.html"));
+            print.println("         rerun:  " + cell.command());
+            print.println("         report: " + folder.resolve("report.html"));
         }
         print.flush();
     }
 
     private synchronized void reportHarnessFailure(Cell cell, Throwable reason, Path folder) {
-        print.println("BROKEN   " + cell + "  the harness failed: " + reason + "   left in " + folder);
+        print.println("BROKEN   " + cell + "  the harness failed: " + reason + "   output in " + folder);
         reason.printStackTrace(print);
         print.flush();
     }

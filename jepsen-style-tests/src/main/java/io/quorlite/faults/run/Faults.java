@@ -28,14 +28,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "faults",
         description =
-                "Runs a cluster under load and faults, and checks from the history alone whether it kept its promises.",
+                "Runs a cluster under load and injected faults, and checks the recorded history for" + " violations of Quorlite's guarantees. A cell is one run: a workload, faults, a cluster" + " size, a duration and a seed.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:every cell is VALID",
-            "1:some cell is INVALID or UNKNOWN, or could not be run",
-            "2:the command line is wrong",
-            "3:paused: there is more to run"
+            "0:every run is VALID",
+            "1:a run is INVALID or UNKNOWN, or could not be executed",
+            "2:invalid command line",
+            "3:paused by --pause-after; repeat the command to resume"
         })
 public final class Faults implements Callable<Integer> {
     private static final int PAUSED = 3;
@@ -48,72 +48,71 @@ public final class Faults implements Callable<Integer> {
     @Option(
             names = "--workload",
             defaultValue = "register",
-            description = "What clients do (default: ${DEFAULT-VALUE}).")
+            description = "Selects the client workload; see --list (default: ${DEFAULT-VALUE}).")
     String workload = "";
 
     @Option(
             names = "--nemesis",
             defaultValue = "kill-leader",
-            description = "What is done to the cluster; several joined by + (default: ${DEFAULT-VALUE}).")
+            description = "Selects the faults to inject; join several with + (default: ${DEFAULT-VALUE}).")
     String nemesis = "";
 
-    @Option(names = "--nodes", defaultValue = "3", description = "How many (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "3", description = "Sets the number of nodes in the cluster (default: ${DEFAULT-VALUE}).")
     int nodes;
 
-    @Option(names = "--minutes", description = "How long load and faults last.")
+    @Option(names = "--minutes", description = "Sets the duration of load and faults, in minutes. Overrides --seconds.")
     @Nullable Double minutes;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "The same in seconds (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "30", description = "Sets the duration of load and faults, in seconds (default: ${DEFAULT-VALUE}).")
     int seconds;
 
-    @Option(names = "--seed", description = "Where the schedule comes from (default: a new one).")
+    @Option(names = "--seed", description = "Sets the random seed of the requests and the fault schedule (default: random).")
     @Nullable Long seed;
 
-    @Option(names = "--matrix", description = "Runs many cells instead: quick, full or soak.")
+    @Option(names = "--matrix", description = "Runs a predefined set of workload and fault combinations: quick, full or soak.")
     @Nullable String matrix;
 
     @Option(
             names = "--sample",
             paramLabel = "CELLS",
-            description = "Runs only this many cells of the matrix, which the seed selects.")
+            description = "Runs only a random sample of this many combinations from --matrix. The seed determines" + " the sample.")
     @Nullable Integer sample;
 
     @Option(
             names = "--pause-after",
             paramLabel = "MINUTES",
             description =
-                    "Begins no more cells after so long. The next time, cells that were VALID with the same build are"
-                            + " not run again (full and soak).")
+                    "Starts no more runs after this many minutes. If you repeat the command, the full and" + " soak matrices skip the combinations that were VALID with the same build.")
     @Nullable Double pauseAfter;
 
     @Option(
             names = "--jobs",
             defaultValue = "1",
-            description = "How many cells run at a time (default: ${DEFAULT-VALUE}).")
+            description = "Sets the number of runs that execute in parallel (default: ${DEFAULT-VALUE}).")
     int jobs;
 
-    @Option(names = "--strict", description = "A cell that cannot be done here is a failure.")
+    @Option(names = "--strict", description = "Fails, instead of skipping the run, if this machine cannot inject a fault of the matrix.")
     boolean strict;
 
-    @Option(names = "--results", description = "Prints what came of all cells with this build, as a table.")
+    @Option(names = "--results", description = "Prints a table of the recorded results of all runs with this build.")
     boolean results;
 
     @Option(
             names = "--mutants",
             split = ",",
-            description = "Runs servers with faults of our own making, by name or all, and tells who noticed.")
+            description = "Injects the named server bugs (mutants), or all, and reports which checkers detect each.")
     List<String> mutants = List.of();
 
-    @Option(names = "--list", description = "Lists workloads and faults, and what cannot be done here.")
+    @Option(names = "--list", description = "Lists the workloads, faults and mutants, and the faults that this machine cannot inject.")
     boolean list;
 
-    @Option(names = "--launcher", required = true, description = "The node agent's launcher; bin/faults gives it.")
+    @Option(names = "--launcher", required = true, description = "Sets the path of the node-agent launcher to test. bin/faults passes it.")
     Path launcher = Path.of("");
 
     @Option(
             names = "--out",
             defaultValue = "target/faults",
-            description = "Where the folders of runs go (default: ${DEFAULT-VALUE}).")
+            description = "Sets the directory for the output folders of runs (default: ${DEFAULT-VALUE}).")
     Path out = Path.of("");
 
     public static void main(String[] arguments) {
@@ -159,7 +158,7 @@ public final class Faults implements Callable<Integer> {
         for (Cell cell : cells()) {
             String missing = missing(cell, capabilities);
             if (missing != null) {
-                print.println("SKIPPED  " + cell + "  cannot be done here: " + missing);
+                print.println("SKIPPED  " + cell + "  not supported on this machine: " + missing);
                 passed &= matrix != null && !strict;
             } else if (!Matrix.isResumable(matrix) || !ledger.knowsValid(cell)) {
                 possible.add(cell);
@@ -169,7 +168,7 @@ public final class Faults implements Callable<Integer> {
         Duration time = pauseAfter == null ? null : Duration.ofNanos((long) (pauseAfter * NANOS_PER_MINUTE));
         passed &= runner.runAll(possible, jobs, time);
         if (runner.hasPaused()) {
-            print.println("PAUSED   the same command goes on from here");
+            print.println("PAUSED   repeat the command to resume");
             return PAUSED;
         }
         return passed ? 0 : 1;
@@ -183,7 +182,7 @@ public final class Faults implements Callable<Integer> {
             Cell cell = Cell.of(mutant.workload(), mutant.nemesis(), mutant.nodes(), mutant.seconds(), firstSeed());
             String missing = missing(cell, capabilities);
             if (missing != null) {
-                print.println("SKIPPED  " + mutant.name() + "  cannot be done here: " + missing);
+                print.println("SKIPPED  " + mutant.name() + "  not supported on this machine: " + missing);
                 continue;
             }
             try {
@@ -199,7 +198,7 @@ public final class Faults implements Callable<Integer> {
             print.flush();
         }
         print.println();
-        print.println("| mutant | what is wrong | workload, faults | noticed by | seed | tries | time |");
+        print.println("| mutant | bug | workload, faults | detected by | seed | attempts | time |");
         print.println("| --- | --- | --- | --- | --- | --- | --- |");
         caught.forEach(found -> print.println(found.row()));
         print.flush();
@@ -249,7 +248,7 @@ public final class Faults implements Callable<Integer> {
         print.println("faults:");
         for (FaultKind fault : FaultKind.values()) {
             String missing = fault.missing(capabilities);
-            print.printf(Locale.ROOT, "  %-20s%s%n", fault.argument(), missing == null ? "" : "not here: " + missing);
+            print.printf(Locale.ROOT, "  %-20s%s%n", fault.argument(), missing == null ? "" : "not supported on this machine: " + missing);
         }
         print.println("mutants:");
         for (Mutant mutant : Mutants.all()) {

@@ -38,7 +38,7 @@ public final class FinalReads {
                 revision = Math.max(revision, read.range().revision());
             } else {
                 missing.add(Verdict.invalid(
-                        "final-reads", "a read from every node", List.of(name + ": " + read.failure())));
+                        "final-reads", "every node must serve a final read", List.of(name + ": " + read.failure())));
             }
         }
         for (int node : nodes) {
@@ -52,8 +52,8 @@ public final class FinalReads {
         } else {
             missing.add(Verdict.invalid(
                     "settling",
-                    "watches that tell of everything",
-                    List.of("after " + settleSeconds + " s some watch had not told of revision " + revision)));
+                    "every open watch must deliver all events",
+                    List.of("a watch had not reached revision " + revision + " after " + settleSeconds + " s")));
         }
         watching.stopRecording();
         return missing;

@@ -94,7 +94,7 @@ final class Ledger {
                 result.failed(),
                 result.unknown(),
                 result.faults(),
-                result.down().isEmpty() ? "" : "refused to serve: " + String.join(",", result.down()));
+                result.down().isEmpty() ? "" : "exited after detecting corruption: " + String.join(",", result.down()));
         entries.add(entry);
         Files.writeString(file, GSON.toJson(entry) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }

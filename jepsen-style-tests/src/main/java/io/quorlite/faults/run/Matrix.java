@@ -63,7 +63,7 @@ final class Matrix {
             case "quick" -> QUICK.forEach(words -> cells.add(cell(words, 3, QUICK_SECONDS, seed + cells.size())));
             case "full" -> full(cells, seed, FULL_SECONDS);
             case "soak" -> full(cells, seed, SOAK_SECONDS);
-            default -> throw new IllegalArgumentException("no matrix is called " + name);
+            default -> throw new IllegalArgumentException("unknown matrix: " + name);
         }
         return cells;
     }

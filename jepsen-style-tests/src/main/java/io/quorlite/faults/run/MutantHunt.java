@@ -59,7 +59,7 @@ public final class MutantHunt {
         public String line() {
             return String.format(
                     Locale.ROOT,
-                    "%-8s %-24s %-10s %-17s seed %-5d %d tries %5.1f s  %s",
+                    "%-8s %-24s %-10s %-17s seed %-5d %d attempts %5.1f s  %s",
                     isCaught() ? "CAUGHT" : "ESCAPED",
                     mutant.name(),
                     cell.workload().argument(),
@@ -132,7 +132,7 @@ public final class MutantHunt {
         }
         boolean changed = mutant.types().stream().allMatch(type -> said.contains(MutantAgent.CHANGED + type));
         if (!changed || said.stream().anyMatch(line -> line.startsWith(MutantAgent.FAILED))) {
-            throw new IllegalStateException("no node became " + mutant.name() + ": " + said);
+            throw new IllegalStateException("mutant " + mutant.name() + " was not injected into any node, or only in part; the Java agent logged: " + said);
         }
     }
 }

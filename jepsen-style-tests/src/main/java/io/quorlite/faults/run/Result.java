@@ -64,7 +64,7 @@ public record Result(
                 failed,
                 unknown,
                 faults,
-                down.isEmpty() ? "" : "  refused to serve: " + String.join(",", down),
+                down.isEmpty() ? "" : "  exited after detecting corruption: " + String.join(",", down),
                 why.isEmpty() ? "" : "  " + (why.length() > 240 ? why.substring(0, 240) + "…" : why));
     }
 }

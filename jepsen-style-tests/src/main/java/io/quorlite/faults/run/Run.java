@@ -174,7 +174,7 @@ public final class Run {
                 .flatMap(node -> cluster.node(node).crashes().stream())
                 .toList();
         if (!crashes.isEmpty()) {
-            ownVerdicts.add(Verdict.invalid("crashes", "no JVM crashes", crashes));
+            ownVerdicts.add(Verdict.invalid("crashes", "no node's JVM may crash", crashes));
         }
     }
 
@@ -212,7 +212,7 @@ public final class Run {
         }
         if (problem != null) {
             ownVerdicts.add(Verdict.invalid(
-                    "recovery", "nodes that run again", List.of("not whole again: " + problem.getMessage())));
+                    "recovery", "the cluster must recover after the faults are healed", List.of("the cluster did not recover: " + problem.getMessage())));
             ownVerdicts.addAll(ended(cluster));
         }
         history.phase(HistoryLine.Phase.FINAL_READS);
@@ -225,10 +225,9 @@ public final class Run {
     private List<Verdict> ended(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()
                 .filter(node -> !cluster.node(node).isAlive())
-                .map(node -> FaultCluster.name(node) + " ended with exit code "
-                        + cluster.node(node).exitCode() + ", see its last log")
+                .map(node -> FaultCluster.name(node) + " exited with code " + cluster.node(node).exitCode() + "; see its last log")
                 .toList();
-        return ended.isEmpty() ? List.of() : List.of(Verdict.invalid("survival", "nodes that stay", ended));
+        return ended.isEmpty() ? List.of() : List.of(Verdict.invalid("survival", "no node may exit after the faults are healed", ended));
     }
 
     /** Waits a few seconds for the nodes to become healthy. Returns the problem, or null if they are healthy. */

@@ -28,7 +28,7 @@ final class AppendLoad implements Load {
         Map<String, RecordedKeyValue> found = new TreeMap<>();
         Worker.Result read = read(worker, steps, found);
         if (!read.isOk()) {
-            worker.fail("nothing was written: " + read.failure());
+            worker.fail("the read failed, so nothing was written: " + read.failure());
         } else if (steps.stream().anyMatch(ListStep::isAppend)) {
             write(worker, steps, found);
         } else {
@@ -66,7 +66,7 @@ final class AppendLoad implements Load {
         } else if (write.txn().succeeded()) {
             worker.succeed(new Response.ListTxnResult(played));
         } else {
-            worker.fail("a list had changed");
+            worker.fail("a list was modified concurrently");
         }
     }
 

@@ -92,7 +92,7 @@ public final class BankLoad implements Load {
         RecordedKeyValue payer = found.get(from);
         RecordedKeyValue payee = found.get(to);
         if (payer == null || payee == null) {
-            worker.fail("not read: " + read.failure());
+            worker.fail("cannot read the accounts: " + read.failure());
             return;
         }
         Worker.Result write = worker.call(new StoreRequest.Txn(
@@ -108,7 +108,7 @@ public final class BankLoad implements Load {
         } else if (write.txn().succeeded()) {
             worker.succeed(new Response.Done());
         } else {
-            worker.fail("an account had changed");
+            worker.fail("an account was modified concurrently");
         }
     }
 }

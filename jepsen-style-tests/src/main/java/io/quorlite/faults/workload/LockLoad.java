@@ -25,7 +25,7 @@ final class LockLoad implements Load {
         worker.begin(new WorkloadRequest.LockAcquire(lock, owner));
         Worker.Result granted = worker.call(new StoreRequest.LeaseGrant(lease, TTL_SECONDS));
         if (!granted.isOk()) {
-            worker.fail("no lease: " + granted.failure());
+            worker.fail("the lease grant failed: " + granted.failure());
             return;
         }
         Worker.Result taken = worker.call(new StoreRequest.Txn(
@@ -35,7 +35,7 @@ final class LockLoad implements Load {
         if (!taken.isOk()) {
             worker.endLike(taken);
         } else if (!taken.txn().succeeded()) {
-            worker.fail("somebody has it");
+            worker.fail("another client holds the lock");
             worker.call(new StoreRequest.LeaseRevoke(lease));
             TimeUnit.MILLISECONDS.sleep(random.nextInt(200));
         } else {
@@ -56,7 +56,7 @@ final class LockLoad implements Load {
             if (alive) {
                 worker.succeed(held(fence));
             } else if (renewed.isOk()) {
-                worker.fail("the lease has ended");
+                worker.fail("the lock's lease has expired");
             } else {
                 worker.endLike(renewed);
             }

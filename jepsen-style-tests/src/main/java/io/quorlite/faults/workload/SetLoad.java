@@ -66,7 +66,7 @@ final class SetLoad implements Load {
             }
         }
         if (last.isOk()) {
-            worker.fail("others were faster");
+            worker.fail("every compare-and-set conflicted with another client's write");
         } else {
             worker.endLike(last);
         }

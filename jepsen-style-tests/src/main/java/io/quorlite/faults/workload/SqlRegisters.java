@@ -63,7 +63,7 @@ final class SqlRegisters implements RegisterLoad.Registers {
         } else if (request instanceof StoreRequest.Txn txn) {
             return set(connection, txn.compares().get(0), txn.success());
         }
-        throw new IllegalArgumentException("nothing that is done to a register: " + request);
+        throw new IllegalArgumentException("unsupported request for an SQL register: " + request);
     }
 
     /** Performs a compare-and-set as a read, a client-side comparison and a write. */

@@ -16,7 +16,7 @@
   const lanesTop = leaderTop + (nodeNames.length ? ROW + 4 : 0);
   const height = lanesTop + run.lanes * lane + 6;
   const load = run.phases.find(phase => phase.name === "load");
-  let from = load ? Math.max(0, load.at - 1000) : 0, to = end, marked = null; // the nodes' start tells nothing
+  let from = load ? Math.max(0, load.at - 1000) : 0, to = end, marked = null; // skip the nodes' startup
 
   const width = () => canvas.clientWidth || 1200;
   const x = time => LEFT + (time - from) / (to - from) * (width() - LEFT);
@@ -43,7 +43,7 @@
       context.fillRect(x(at), AXIS, 1, height - AXIS);
       label(step >= 100 ? (at / 1000).toFixed(step >= 1000 ? 0 : 1) + " s" : at.toFixed(step < 1 ? 2 : 0) + " ms", x(at) + 2, 14, "#5a636d");
     }
-    const free = [0, 0, 0]; // where each row of labels is free again: phases may follow each other at once
+    const free = [0, 0, 0]; // the right edge of the last label in each row; labels of close phases are stacked
     for (const phase of run.phases) {
       if (visible(phase.at, phase.at)) {
         context.fillStyle = "#1d2329";
@@ -57,7 +57,7 @@
     }
   }
 
-  /** How many operations ended in each slice of the view, by outcome. */
+  /** Draws a histogram of the operations that completed in each time slice of the view, by outcome. */
   function drawRate() {
     const slices = Math.max(1, Math.floor((width() - LEFT) / 4));
     const counts = OUTCOMES.map(() => new Float64Array(slices));
@@ -77,8 +77,8 @@
         base -= high;
       });
     }
-    label("ended", 4, AXIS + 26);
-    label(Math.round(most / ((to - from) / slices) * 1000) + "/s at most", 4, AXIS + 42, "#5a636d");
+    label("completed", 4, AXIS + 26);
+    label("max " + Math.round(most / ((to - from) / slices) * 1000) + "/s", 4, AXIS + 42, "#5a636d");
   }
 
   function drawFaults() {
@@ -106,9 +106,9 @@
     }
   }
 
-  /** What is rarer and tells more is drawn over what is common: unknown over failed over ok. */
+  /** Draws the operations, with rarer outcomes on top: unknown over failed over ok. */
   function drawOperations() {
-    label("workers", 4, lanesTop + 12);
+    label("clients", 4, lanesTop + 12);
     OUTCOMES.forEach(([, colour], outcome) => {
       for (const operation of run.operations) {
         if (operation.o === outcome && visible(operation.f, operation.t)) {
@@ -149,7 +149,7 @@
     show(centre - (centre - from) * factor, centre + (to - centre) * factor);
   }
 
-  function tell(operation) {
+  function showDetails(operation) {
     detail.textContent = operation
       ? OUTCOMES[operation.o][0] + ", " + operation.f + " to " + operation.t + " ms: " + operation.s : "\u00a0";
   }
@@ -182,7 +182,7 @@
     } else {
       const fault = faultAt(event);
       if (fault) detail.textContent = fault.name + ", " + fault.from + " to " + fault.to + " ms: " + fault.text;
-      else tell(at(event));
+      else showDetails(at(event));
     }
   });
   document.querySelectorAll("[data-zoom]").forEach(button => button.addEventListener("click", () => {
@@ -191,11 +191,11 @@
   }));
   document.querySelectorAll("[data-line]").forEach(link => link.addEventListener("click", () => {
     const line = Number(link.dataset.line);
-    // The line may be of a call's end or of a watch: the last call before it is the nearest.
+    // The history line may be a call's completion or a watch message, so select the last call invoked at or before it.
     marked = run.operations.reduce((best, operation) => operation.n <= line && (!best || operation.n > best.n) ? operation : best, null);
     if (marked) {
       const around = Math.max((marked.t - marked.f) * 5, 20);
-      tell(marked);
+      showDetails(marked);
       show(marked.f - around, marked.t + around);
     }
   }));

@@ -133,11 +133,10 @@ public final class SoakNode {
         if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new IOException(
-                    name + ": " + String.join(" ", arguments) + " did not end:\n" + Files.readString(output));
+                    name + ": " + String.join(" ", arguments) + " timed out:\n" + Files.readString(output));
         }
         if (process.exitValue() != 0) {
-            throw new IOException(name + ": " + String.join(" ", arguments) + " exits with " + process.exitValue()
-                    + ":\n" + Files.readString(output));
+            throw new IOException(name + ": " + String.join(" ", arguments) + " exited with code " + process.exitValue() + ":\n" + Files.readString(output));
         }
         return Files.readString(output);
     }

@@ -14,10 +14,7 @@ import java.util.function.DoublePredicate;
 public final class LeakDetector {
     /** The pass criterion, as shown in the command's help. */
     public static final String RULE =
-            "A run fails when something rises from the first third of the judged time to the second and again to the last, each time by more"
-                    + " than its allowance and its own noise; the first third of a process's life is not judged, one of less than 20 minutes"
-                    + " may take more, and latency must also rise in proportion to what syncs and hand-overs between threads took on the"
-                    + " machine at the time.";
+            "A run fails if a resource grows from the first third of the evaluated period to the" + " second and again to the last, each time by more than its tolerance and its noise. The" + " first third of a process's lifetime is not evaluated, and a process that ran for less" + " than 20 minutes has a larger tolerance. Latency counts as growing only if it also grows" + " relative to the machine's fsync and thread handoff times.";
 
     /** The initial fraction of a process's lifetime, or of the run, that counts as warm-up and is not evaluated. */
     private static final double WARM_UP_FRACTION = 1 / 3.0;

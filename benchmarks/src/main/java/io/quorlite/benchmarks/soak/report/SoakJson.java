@@ -97,7 +97,7 @@ public final class SoakJson {
         if (columns == null
                 || Stream.of(columns.facts, columns.seconds, columns.nodes, columns.machine, columns.restarts)
                         .anyMatch(Objects::isNull)) {
-            throw new JsonParseException("no run of soak");
+            throw new JsonParseException("the JSON does not describe a soak run");
         }
         List<String> names = List.copyOf(columns.nodes.keySet());
         List<SoakSample> samples = new ArrayList<>();

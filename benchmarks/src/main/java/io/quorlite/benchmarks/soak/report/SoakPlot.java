@@ -69,7 +69,7 @@ public final class SoakPlot {
         int height = HEAD + rows * (TOP + HEIGHT) + (rows - 1) * (GAP - TOP) + 30;
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\"><title>%s</title><style>%s</style>",
-                width, height, "What three nodes took over time", STYLE.replace("\n", ""));
+                width, height, "Resource use of the three nodes over time", STYLE.replace("\n", ""));
         add("<rect class=\"b\" width=\"%d\" height=\"%d\"/>", width, height);
         legend();
         for (int i = 0; i < PANELS.size(); i++) {

@@ -21,17 +21,17 @@ public record SoakVerdict(@Nullable String wrong, List<LeakFinding> findings) {
 
     String word() {
         if (wrong != null) {
-            return "FAILED, an answer was wrong: " + wrong;
+            return "FAILED, wrong response or error: " + wrong;
         }
         if (!isJudged()) {
-            return "FAILED: too short to judge";
+            return "FAILED: the run was too short to evaluate";
         }
         List<String> rising = findings.stream()
                 .filter(LeakFinding::rises)
                 .map(finding -> finding.quantity().title() + " of " + finding.node())
                 .toList();
         return rising.isEmpty()
-                ? "PASSED: nothing goes on rising, and every answer was right"
-                : "FAILED, rising on and on: " + String.join(", ", rising);
+                ? "PASSED: no resource keeps growing, and every response was correct"
+                : "FAILED, these keep growing: " + String.join(", ", rising);
     }
 }

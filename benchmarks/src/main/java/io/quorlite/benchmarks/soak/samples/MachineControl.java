@@ -59,7 +59,7 @@ final class MachineControl implements AutoCloseable {
             all.recordValue(Math.min(HIGHEST_MICROS, (end - start) / 1_000));
             syncs.recordValue(Math.min(HIGHEST_MICROS, (end - handedOver) / 1_000));
         } catch (IOException | ExecutionException e) {
-            throw new IllegalStateException("the control measurement failed", e);
+            throw new IllegalStateException("cannot measure the machine's baseline latency", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

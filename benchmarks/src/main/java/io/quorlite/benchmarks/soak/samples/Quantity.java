@@ -16,18 +16,18 @@ public enum Quantity {
     WRITE_P99("writes, p99", "ms", Span.LATENCY, 3, 0.2),
     READ_P50("reads, p50", "ms", Span.LATENCY, 0.5, 0.1),
     READ_P99("reads, p99", "ms", Span.LATENCY, 3, 0.2),
-    CPU("processor", "%", Span.NONE, 0, 0),
+    CPU("CPU", "%", Span.NONE, 0, 0),
     /** The mean time that a runnable thread waits for a CPU. */
-    WAIT("wait for the processor, each time", "ms", Span.NONE, 0, 0),
+    WAIT("mean wait for a CPU", "ms", Span.NONE, 0, 0),
 
     /**
      * The machine's baseline latency, measured without Quorlite: the time for two syncs and five thread handoffs, which
      * a write also has to wait for.
      */
-    CONTROL("control: syncs and hand-overs", "ms", Span.NONE, 0, 0),
+    CONTROL("baseline: syncs and thread handoffs", "ms", Span.NONE, 0, 0),
     SYNCS("two syncs", "ms", Span.NONE, 0, 0),
-    OTHERS_CPU("processor, other processes", "%", Span.NONE, 0, 0),
-    CPU_WAITING("somebody waits for the processor", "%", Span.NONE, 0, 0);
+    OTHERS_CPU("CPU, other processes", "%", Span.NONE, 0, 0),
+    CPU_WAITING("CPU pressure", "%", Span.NONE, 0, 0);
 
     /** The time span over which a quantity is checked for growth. */
     public enum Span {

@@ -49,7 +49,7 @@ public final class Sampler implements AutoCloseable {
         try {
             take();
         } catch (RuntimeException e) {
-            alarm.raise("no more samples: " + e); // an uncaught exception would silently stop the timer
+            alarm.raise("sampling failed: " + e); // an uncaught exception would silently stop the timer
         }
     }
 

@@ -45,11 +45,11 @@ final class Expiries implements Consumer<WatchedChange> {
             return;
         }
         if (change.key().startsWith(KeepAliveLease.PREFIX)) {
-            alarm.raise("a lease has expired that was renewed all the time: " + change);
+            alarm.raise("a lease expired although it was renewed continuously: " + change);
         }
         Long since = granted.remove(change.key());
         if (since != null && System.nanoTime() - since < TimeUnit.SECONDS.toNanos(lifeSeconds)) {
-            alarm.raise("a lease of " + lifeSeconds + " s has expired before its time: " + change);
+            alarm.raise("a lease expired before its TTL of " + lifeSeconds + " s: " + change);
         }
     }
 
@@ -57,7 +57,7 @@ final class Expiries implements Consumer<WatchedChange> {
         long latest = System.nanoTime() - TimeUnit.SECONDS.toNanos(2 * lifeSeconds + LATE_SECONDS);
         granted.forEach((key, since) -> {
             if (since - latest < 0) {
-                alarm.raise(key + " is still there, long after its lease of " + lifeSeconds + " s");
+                alarm.raise(key + " still exists long after its lease's TTL of " + lifeSeconds + " s");
             }
         });
     }

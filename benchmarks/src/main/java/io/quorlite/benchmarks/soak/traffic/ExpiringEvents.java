@@ -51,7 +51,7 @@ final class ExpiringEvents {
         ByteString value = Values.of(key, number, BYTES);
         TxnResponse answer = api.kv().txn(ApiServerRequests.put(key, 0, value, current.id));
         if (!answer.getSucceeded()) {
-            alarm.raise(api.name() + " did not create " + key + ", which is new");
+            alarm.raise(api.name() + " did not create the new key " + key + ", and reported that it already exists");
         }
         chronicle.acknowledged(answer.getHeader().getRevision(), key, value);
         expiries.expect(key, current.grantedNanos);

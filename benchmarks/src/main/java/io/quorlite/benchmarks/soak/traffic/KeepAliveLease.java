@@ -59,7 +59,7 @@ final class KeepAliveLease {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
             if (response.getTTL() <= 0) {
-                alarm.raise("a lease is gone that was renewed all the time");
+                alarm.raise("a lease expired although it was renewed continuously");
             }
         }
 

@@ -61,9 +61,7 @@ final class ObjectRequests {
     private long write(MemberClient api, StoredObject object, TxnRequest request) {
         TxnResponse answer = api.kv().txn(request);
         if (!answer.getSucceeded()) {
-            alarm.raise(api.name() + " did not write " + object.key() + ", last written at revision "
-                    + object.modRevision() + ", and has "
-                    + found(answer.getResponses(0).getResponseRange()));
+            alarm.raise(api.name() + " rejected the compare-and-swap of " + object.key() + ", which was last written at revision " + object.modRevision() + "; it returned " + found(answer.getResponses(0).getResponseRange()));
         }
         return answer.getHeader().getRevision();
     }
@@ -76,7 +74,7 @@ final class ObjectRequests {
             there = answer.getKvsCount() > 0;
             boolean right = there ? object.confirmedBy(answer.getKvs(0)).isPresent() : object.mayBeAbsent();
             if (!right) {
-                alarm.raise(api.name() + " has " + found(answer) + " for " + object);
+                alarm.raise(api.name() + " returned " + found(answer) + " for a key whose expected state is " + object);
             }
             after = there ? object.confirmedBy(answer.getKvs(0)).orElse(object) : object;
         } finally {
@@ -109,7 +107,7 @@ final class ObjectRequests {
         Map<String, Long> after = population.known();
         before.forEach((key, modRevision) -> {
             if (modRevision.equals(after.get(key)) && !modRevision.equals(listed.get(key))) {
-                alarm.raise(api.name() + " lists " + key + " at revision " + listed.get(key) + ", not " + modRevision);
+                alarm.raise(api.name() + " listed " + key + " with mod revision " + listed.get(key) + " instead of " + modRevision);
             }
         });
         return pages;

@@ -93,8 +93,7 @@ final class SoakWatch {
                 over = true;
                 cancel();
                 if (response.getCompactRevision() != 0) {
-                    alarm.raise(reader.name() + " was cancelled, as revision " + response.getCompactRevision()
-                            + " is compacted");
+                    alarm.raise(reader.name() + " was cancelled because of a compaction at revision " + response.getCompactRevision());
                 }
             } else if (response.getCreated()) {
                 created = true;
@@ -110,7 +109,7 @@ final class SoakWatch {
         @Override
         public void onError(Throwable error) {
             if (!over && !ExpectedErrors.isUnavailable(Status.fromThrowable(error))) {
-                alarm.raise(reader.name() + " ended: " + error);
+                alarm.raise(reader.name() + " failed: " + error);
             }
             over = true;
         }

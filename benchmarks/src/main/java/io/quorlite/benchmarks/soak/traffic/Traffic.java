@@ -119,10 +119,10 @@ public final class Traffic implements AutoCloseable {
             refused.incrementAndGet();
             api.markUnavailable();
             if (!ExpectedErrors.isUnavailable(e.getStatus()) && !alarm.isRaised()) {
-                alarm.raise("a request was answered with " + Status.fromThrowable(e));
+                alarm.raise("a request failed with the unexpected status " + Status.fromThrowable(e));
             }
         } catch (RuntimeException e) {
-            alarm.raise("an answer could not be understood: " + e);
+            alarm.raise("cannot process a response: " + e);
         }
     }
 
@@ -132,10 +132,10 @@ public final class Traffic implements AutoCloseable {
             leases.forEach(KeepAliveLease::renew);
             expiries.checkOverdue();
             if (System.nanoTime() - lastAnswerNanos > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS_MAX)) {
-                alarm.raise("no request was answered for " + SILENCE_SECONDS_MAX + " s");
+                alarm.raise("no request succeeded for " + SILENCE_SECONDS_MAX + " s");
             }
         } catch (RuntimeException e) {
-            alarm.raise("the traffic cannot go on: " + e);
+            alarm.raise("the periodic check of watches and leases failed: " + e);
         }
     }
 
@@ -157,7 +157,7 @@ public final class Traffic implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
         while (!alarm.isRaised() && !chronicle.laggingWatch(newest).isEmpty()) {
             if (System.nanoTime() > deadline) {
-                alarm.raise("revision " + newest + " is the newest, and " + chronicle.laggingWatch(newest));
+                alarm.raise("a watch did not catch up to the latest revision " + newest + ": " + chronicle.laggingWatch(newest));
             }
             watches.forEach(SoakWatch::poll);
             TimeUnit.MILLISECONDS.sleep(200);
@@ -172,7 +172,7 @@ public final class Traffic implements AutoCloseable {
                 continue; // try the next member
             }
         }
-        alarm.raise("no member answers at the end");
+        alarm.raise("no member responds at the end of the run");
         return 0;
     }
 

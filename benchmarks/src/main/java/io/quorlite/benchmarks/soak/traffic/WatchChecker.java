@@ -61,7 +61,7 @@ final class WatchChecker {
 
     private void compare(WatchedChange acknowledged, WatchedChange told) {
         if (!acknowledged.equals(told)) {
-            alarm.raise(acknowledged + " was acknowledged, and watches tell of " + told);
+            alarm.raise(acknowledged + " was acknowledged, but the watches reported " + told);
         }
     }
 
@@ -93,7 +93,7 @@ final class WatchChecker {
     synchronized String laggingWatch(long revision) {
         return readers.stream()
                 .filter(reader -> reader.reportedRevision < revision)
-                .map(reader -> reader.name + " has told up to " + reader.reportedRevision)
+                .map(reader -> reader.name + " has reported up to revision " + reader.reportedRevision)
                 .findFirst()
                 .orElse("");
     }
@@ -101,7 +101,7 @@ final class WatchChecker {
     private void append(WatchedChange change) {
         boolean next = change.revision() == newest + 1 || change.revision() == newest;
         if (!next) {
-            alarm.raise("after revision " + newest + " watches tell of " + change);
+            alarm.raise("gap after revision " + newest + ": the watches next reported " + change);
         }
         if (changes.size() >= CHANGES_MAX) {
             alarm.raise("a watch is " + CHANGES_MAX + " changes behind: " + laggingWatch(newest));
@@ -166,7 +166,7 @@ final class WatchChecker {
             synchronized (WatchChecker.this) {
                 for (WatchedChange event : events) {
                     if (event.revision() <= reportedRevision) {
-                        alarm.raise(name + " repeats " + event);
+                        alarm.raise(name + " reported a duplicate or out-of-order event: " + event);
                         return;
                     }
                     ahead.add(event);
@@ -203,7 +203,7 @@ final class WatchChecker {
                     change != null && change.revision() <= reportedRevision;
                     change = changes.get(next)) {
                 if (change.key().startsWith(prefix) && !change.equals(ahead.poll())) {
-                    alarm.raise(name + " does not tell of " + change + " where it belongs");
+                    alarm.raise(name + " missed or misreported " + change);
                 }
                 next++;
             }

@@ -48,7 +48,7 @@ class SoakReportTest {
         assertThat(verdict.passed()).isFalse();
         assertThat(VerdictTable.of(verdict, LEAKING.nodes()))
                 .contains("| threads | 40.0 (+0.0/h) | 129.0 (+360.0/h) **rises** |")
-                .endsWith("FAILED, rising on and on: threads of n2 & <more>");
+                .endsWith("FAILED, these keep growing: threads of n2 & <more>");
     }
 
     @Test
@@ -56,7 +56,7 @@ class SoakReportTest {
         SoakVerdict verdict = new SoakVerdict("n1 has nothing", List.of());
 
         assertThat(verdict.passed()).isFalse();
-        assertThat(verdict.word()).isEqualTo("FAILED, an answer was wrong: n1 has nothing");
+        assertThat(verdict.word()).isEqualTo("FAILED, wrong response or error: n1 has nothing");
     }
 
     @Test

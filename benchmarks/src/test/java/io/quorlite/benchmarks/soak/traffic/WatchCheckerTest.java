@@ -44,7 +44,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         all.onEvents(List.of(put(13, "/pods/c")));
 
-        assertThat(alarm.failure()).isEqualTo("after revision 11 watches tell of a write of /pods/c in revision 13");
+        assertThat(alarm.failure()).isEqualTo("gap after revision 11: the watches next reported a write of /pods/c in revision 13");
     }
 
     @Test
@@ -53,7 +53,7 @@ class WatchCheckerTest {
         pods.onEvents(List.of(put(12, "/pods/b")));
 
         assertThat(alarm.failure())
-                .isEqualTo("pods does not tell of a write of /pods/a in revision 11 where it belongs");
+                .isEqualTo("pods missed or misreported a write of /pods/a in revision 11");
     }
 
     @Test
@@ -61,7 +61,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         pods.progress(11);
 
-        assertThat(alarm.failure()).startsWith("pods does not tell of a write of /pods/a");
+        assertThat(alarm.failure()).startsWith("pods missed or misreported a write of /pods/a");
     }
 
     @Test
@@ -69,7 +69,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         all.onEvents(List.of(put(11, "/pods/a")));
 
-        assertThat(alarm.failure()).isEqualTo("all repeats a write of /pods/a in revision 11");
+        assertThat(alarm.failure()).isEqualTo("all reported a duplicate or out-of-order event: a write of /pods/a in revision 11");
     }
 
     @Test
@@ -77,7 +77,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         others.onEvents(List.of(WatchedChange.acknowledged(11, "/pods/a", ByteString.copyFromUtf8("another"))));
 
-        assertThat(alarm.failure()).startsWith("others does not tell of a write of /pods/a in revision 11");
+        assertThat(alarm.failure()).startsWith("others missed or misreported a write of /pods/a in revision 11");
     }
 
     @Test
@@ -86,7 +86,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/b")));
 
         assertThat(alarm.failure())
-                .isEqualTo("a write of /pods/a in revision 11 was acknowledged, and watches tell of a write of /pods/b"
+                .isEqualTo("a write of /pods/a in revision 11 was acknowledged, but the watches reported a write of /pods/b"
                         + " in revision 11");
     }
 }

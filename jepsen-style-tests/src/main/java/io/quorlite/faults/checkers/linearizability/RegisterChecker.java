@@ -61,7 +61,7 @@ public final class RegisterChecker implements Checker {
                 calls.add(call(
                         operation, put.key(), new RegisterModel.Write(Optional.of(put.value())), Output.done(true)));
             } else {
-                unclear.undecided("a register is attached to a lease: " + operation);
+                unclear.undecided("cannot check a register that is attached to a lease: " + operation);
             }
         } else if (request instanceof StoreRequest.DeleteRange delete
                 && delete.range().isSingle()) {
@@ -79,10 +79,10 @@ public final class RegisterChecker implements Checker {
                 boolean done = operation.response() instanceof Response.TxnResult answer && answer.succeeded();
                 calls.add(call(operation, txn.compares().get(0).range().key(), cas, Output.done(done)));
             } else if (cas == null) {
-                unclear.undecided("not a compare-and-set of one register: " + operation);
+                unclear.undecided("cannot check a transaction that is not a compare-and-set of one register: " + operation);
             }
         } else if (request instanceof StoreRequest.DeleteRange) {
-            unclear.undecided("deletes several registers: " + operation);
+            unclear.undecided("cannot check a delete of a key range: " + operation);
         }
     }
 

@@ -104,8 +104,7 @@ final class Search<S, I, O> {
                 stuck.add(completed.get(call) + " (line " + (completed.get(call).begin() + 1) + ")");
             }
         }
-        return longestCount + " of " + completed.size() + " calls can be put in order (" + unknown.size()
-                + " unknown); then, in state " + longestState + ", none of these can come next: " + stuck;
+        return "only " + longestCount + " of " + completed.size() + " calls can be linearized (" + unknown.size() + " more have an unknown outcome); in the resulting state " + longestState + ", none of these calls can come next: " + stuck;
     }
 
     private boolean takeCompleted(Entry entry) {
@@ -244,7 +243,7 @@ final class Search<S, I, O> {
             @Nullable Entry begin) {
         Entry entry() {
             if (begin == null) {
-                throw new IllegalStateException("an unknown call has no entry");
+                throw new IllegalStateException("a call of unknown outcome has no entry in the list of completed calls");
             }
             return begin;
         }
@@ -268,7 +267,7 @@ final class Search<S, I, O> {
 
         Entry matching() {
             if (match == null) {
-                throw new IllegalStateException("only a begin has a match");
+                throw new IllegalStateException("only an invocation entry has a matching response entry");
             }
             return match;
         }

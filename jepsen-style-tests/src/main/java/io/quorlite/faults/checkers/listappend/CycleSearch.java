@@ -115,7 +115,7 @@ final class CycleSearch {
         while (node != from) {
             Edge edge = reachedBy.get(node);
             if (edge == null) {
-                throw new IllegalStateException("no way back from " + node);
+                throw new IllegalStateException("the path search recorded no edge into graph node " + node);
             }
             path.addFirst(edge);
             node = edge.from();

@@ -85,10 +85,10 @@ public final class ListAppendChecker implements Checker {
                 text.append(edge.to())
                         .append(
                                 edge.kind() == Kind.TIME
-                                        ? " [time] which began after it had ended"
+                                        ? " [time] which began after the former had completed"
                                         : " [" + edge.kind().name().toLowerCase(Locale.ROOT) + "] " + edge.why());
             }
         }
-        return text.append("\n      and so on, round and round").toString();
+        return text.append("\n      which closes the cycle").toString();
     }
 }

@@ -61,7 +61,7 @@ final class VersionOrders {
             } else if (read != null) {
                 List<Long> expected = known.get(step.key());
                 if (expected != null ? !read.equals(expected) : !endsWith(read, appended)) {
-                    findings.add("internal: " + step + " does not follow from the steps before: " + txn);
+                    findings.add("internal inconsistency: " + step + " contradicts the transaction's earlier steps: " + txn);
                 } else if (expected == null) {
                     List<Long> before = read.subList(0, read.size() - appended.size());
                     checkRead(txn, step.key(), read, before);
@@ -69,22 +69,21 @@ final class VersionOrders {
                 }
                 known.put(step.key(), read);
             } else {
-                findings.undecided("a read has no answer: " + txn);
+                findings.undecided("a read in a committed transaction has no result: " + txn);
             }
         }
     }
 
     private void checkRead(ListTxns.Txn txn, String key, List<Long> read, List<Long> before) {
         if (new TreeSet<>(read).size() < read.size()) {
-            findings.add("duplicate: " + key + " holds an element twice: " + txn);
+            findings.add("duplicate: " + key + " contains an element twice: " + txn);
         }
         for (long element : read) {
             ListTxns.Txn writer = txns.writer(key, element);
             if (writer == null) {
-                findings.add("garbage: nobody appended " + element + " to " + key + ": " + txn);
+                findings.add("garbage read: no transaction appended " + element + " to " + key + ": " + txn);
             } else if (writer.operation().isFail()) {
-                findings.add("G1a, aborted read: " + element + " of " + key + " is of a failed transaction: " + writer
-                        + "; read by " + txn);
+                findings.add("G1a, aborted read: element " + element + " of " + key + " was appended by a failed transaction: " + writer + "; read by " + txn);
             }
         }
         checkIntermediateRead(txn, key, before);
@@ -105,8 +104,7 @@ final class VersionOrders {
         if (writer != null && writer.number() != txn.number()) {
             List<Long> appended = writer.appended(key);
             if (appended.get(appended.size() - 1) != last) {
-                findings.add("G1b, intermediate read: " + key + " ends with " + last + ", but its transaction went on: "
-                        + writer + "; read by " + txn);
+                findings.add("G1b, intermediate read: " + key + " ends with " + last + ", but the transaction that appended it then appended more: " + writer + "; read by " + txn);
             }
         }
     }

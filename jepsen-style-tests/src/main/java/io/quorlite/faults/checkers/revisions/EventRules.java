@@ -20,9 +20,9 @@ final class EventRules {
                 findings.add("revision " + revision + " changes a key twice: " + event);
             }
             if (event.isDelete() && old == null) {
-                findings.add("revision " + revision + " deletes a key that is not there: " + event);
+                findings.add("revision " + revision + " deletes a key that does not exist: " + event);
             } else if (!event.isDelete() && !follows(event.kv(), old)) {
-                findings.add("revision " + revision + " has wrong counters: " + event + " after " + old);
+                findings.add("revision " + revision + " has a wrong version or create revision: " + event + " after " + old);
             }
         }
     }

@@ -47,9 +47,9 @@ public final class LeaseBoundsChecker implements Checker {
             checkKeysGone(history, replay, life, dueNanos, findings);
         }
         if (endsExpected && replay.leaseEnds().isEmpty()) {
-            findings.undecided("no lease ended");
+            findings.undecided("no lease with attached keys expired or was revoked during the run");
         }
-        return findings.verdict(lives.size() + " leases, " + replay.leaseEnds().size() + " ends with keys");
+        return findings.verdict(lives.size() + " leases, of which " + replay.leaseEnds().size() + " expired or were revoked with attached keys");
     }
 
     private static void checkEnds(
@@ -57,20 +57,19 @@ public final class LeaseBoundsChecker implements Checker {
         replay.leaseEnds().forEach((revision, lease) -> {
             LeaseHistory life = lives.get(lease);
             int shownAt = replay.log().shownAt(revision);
-            String end = "lease " + lease + " ended at revision " + revision;
+            String end = "the keys of lease " + lease + " were deleted at revision " + revision;
             if (life == null) {
-                findings.add(end + ", but nobody granted it");
+                findings.add(end + ", but the lease was never granted");
                 return;
             }
             long nanos = history.lines().get(shownAt).nanos();
             if (!life.mayBeRevokedBefore(shownAt) && nanos < life.livesUntilNanos(shownAt)) {
-                findings.add(end + " " + millis(life.livesUntilNanos(shownAt) - nanos) + " early (line " + (shownAt + 1)
-                        + ")");
+                findings.add(end + ", " + millis(life.livesUntilNanos(shownAt) - nanos) + " before the lease could expire (line " + (shownAt + 1) + ")");
             }
             life.renewals().stream()
                     .filter(operation -> operation.isOk() && operation.callIndex() > shownAt)
                     .findFirst()
-                    .ifPresent(operation -> findings.add(end + ", but was renewed after it: " + operation));
+                    .ifPresent(operation -> findings.add(end + ", but the lease was renewed afterwards: " + operation));
         });
     }
 
@@ -78,14 +77,11 @@ public final class LeaseBoundsChecker implements Checker {
         for (Operation sighting : life.observations()) {
             boolean alive = LeaseHistory.seconds(sighting) > 0;
             if (alive && sighting.callNanos() > dueNanos) {
-                findings.add("lease " + life.id() + " lives " + millis(sighting.callNanos() - dueNanos)
-                        + " after it was due: " + sighting);
+                findings.add("lease " + life.id() + " still exists " + millis(sighting.callNanos() - dueNanos) + " after it should have expired: " + sighting);
             } else if (!alive
                     && !life.mayBeRevokedBefore(sighting.returnIndex())
                     && sighting.returnNanos() < life.livesUntilNanos(sighting.callIndex())) {
-                findings.add("lease " + life.id() + " is gone "
-                        + millis(life.livesUntilNanos(sighting.callIndex()) - sighting.returnNanos()) + " early: "
-                        + sighting);
+                findings.add("lease " + life.id() + " expired " + millis(life.livesUntilNanos(sighting.callIndex()) - sighting.returnNanos()) + " too early: " + sighting);
             }
         }
     }
@@ -107,8 +103,7 @@ public final class LeaseBoundsChecker implements Checker {
         }
         List<String> left = LeaseKeys.attached(replay.log().state(revision), life.id());
         if (!left.isEmpty()) {
-            findings.add("lease " + life.id() + " was due at " + millis(dueNanos) + ", but its keys " + left
-                    + " are there at revision " + revision);
+            findings.add("lease " + life.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left + " still exist at revision " + revision);
         }
     }
 

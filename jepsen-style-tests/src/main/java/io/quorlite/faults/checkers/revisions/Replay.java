@@ -66,7 +66,7 @@ final class Replay {
                 ? compact.revision()
                 : request instanceof StoreRequest.Range range ? range.revision() : 0;
         if (named > 0 && !compactions.mayReject(operation, named, time.floor(operation))) {
-            findings.add("refused though it was not due: " + operation);
+            findings.add("an available revision was rejected as compacted or in the future: " + operation);
         }
     }
 
@@ -74,30 +74,27 @@ final class Replay {
         long floor = time.floor(operation);
         long revision = operation.answer().revision();
         if (Requests.isLinearizable(request) && revision < floor) {
-            findings.add("stale: answers as of revision " + revision + ", but " + floor
-                    + " had been seen before the call: " + operation);
+            findings.add("stale response: it has revision " + revision + ", but revision " + floor + " had been seen before the call: " + operation);
         }
     }
 
     private void checkResponse(Operation operation, StoreRequest request) {
         long revision = operation.answer().revision();
         if (!log.knows(revision)) {
-            findings.undecided("revision " + revision + " is beyond " + log.knownTo()
-                    + ", up to which the watches on everything tell: " + operation);
+            findings.undecided("cannot check revision " + revision + ", because the watches on all keys reported only up to revision " + log.knownTo() + ": " + operation);
         } else if (RequestModel.knows(request)) {
             checkNamedRevision(operation, request);
             checkEffect(operation, request, revision);
         } else if (request instanceof StoreRequest.LeaseRevoke revoke) {
             List<String> left = LeaseKeys.attached(log.state(revision), revoke.id());
             if (!left.isEmpty()) {
-                findings.add("lease revoked, but at revision " + revision + " its keys " + left + " are there: "
-                        + operation);
+                findings.add("lease revoked, but its keys " + left + " still exist at revision " + revision + ": " + operation);
             }
         } else if (request instanceof StoreRequest.Compact compact) {
             if (compact.revision() > revision) {
-                findings.add("compacted beyond the latest revision: " + operation);
+                findings.add("a compaction beyond the latest revision succeeded: " + operation);
             } else if (compact.revision() <= compactions.surelyBefore(operation.callIndex())) {
-                findings.add("compacted though compacted further before: " + operation);
+                findings.add("a compaction succeeded although its revision was already compacted: " + operation);
             }
         }
     }
@@ -105,11 +102,11 @@ final class Replay {
     private void checkNamedRevision(Operation operation, StoreRequest request) {
         long named = Requests.namedRevision(request);
         if (named > operation.answer().revision()) {
-            findings.add("answered at a revision that had not been yet: " + operation);
+            findings.add("a read succeeded at a future revision: " + operation);
         } else if (named > 0
                 && Requests.isLinearizable(request)
                 && named < compactions.surelyBefore(operation.callIndex())) {
-            findings.add("answered at a revision that had been compacted: " + operation);
+            findings.add("a read succeeded at a revision that had been compacted: " + operation);
         }
     }
 
@@ -131,18 +128,15 @@ final class Replay {
         }
         RequestModel.Effect read = RequestModel.apply(request, revision, log::state);
         if (!read.events().isEmpty()) {
-            findings.add("acknowledged, but revision " + revision + " is " + log.events(revision)
-                    + " and the answer does not follow from the one before (lost or altered write): " + operation);
+            findings.add("lost or altered write: the call was acknowledged, but revision " + revision + " has the events " + log.events(revision) + " and the response does not follow from the previous revision: " + operation);
         } else if (!read.response().equals(operation.answer())) {
-            findings.add("wrong answer: at revision " + revision + " it is " + shortened(read.response()) + ": "
-                    + operation);
+            findings.add("wrong response: the correct one at revision " + revision + " is " + shortened(read.response()) + ": " + operation);
         }
     }
 
     private void checkWrite(Operation operation, long revision, List<RecordedEvent> effect) {
         if (!RevisionWriters.withoutPrevKvs(effect).equals(log.events(revision))) {
-            findings.add("acknowledged write is not in the log (lost): revision " + revision + " is "
-                    + log.events(revision) + ": " + operation);
+            findings.add("lost write: the call was acknowledged, but revision " + revision + " has the events " + log.events(revision) + ": " + operation);
             return;
         }
         Operation other = owners.claim(revision, operation);
@@ -150,7 +144,7 @@ final class Replay {
             findings.add("two acknowledged writes share revision " + revision + ": " + other + " and " + operation);
         }
         if (revision <= time.floor(operation)) {
-            findings.add("wrote revision " + revision + " though it had been seen before the call: " + operation);
+            findings.add("a write got revision " + revision + ", which had already been seen before the call: " + operation);
         }
     }
 

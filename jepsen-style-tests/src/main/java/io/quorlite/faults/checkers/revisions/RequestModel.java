@@ -107,7 +107,7 @@ final class RequestModel {
             }
             return new Response.TxnResult(0, choice.succeeded(), parts);
         }
-        throw new IllegalArgumentException("not a request about keys: " + request);
+        throw new IllegalArgumentException("not a key-value request: " + request);
     }
 
     private Response put(StoreRequest.Put put) {

@@ -50,7 +50,7 @@ public final class RestoreChecker implements Checker {
                 epochs.restores.values().stream().filter(Operation::isOk).count();
         long imports = epochs.imports.values().stream().filter(Operation::isOk).count();
         if (restores == 0 || imports == 0) {
-            findings.undecided("no restore or no import succeeded");
+            findings.undecided("the run needs at least one successful restore and one successful import");
         }
         return findings.verdict(restores + " restores and " + imports + " imports");
     }
@@ -112,7 +112,7 @@ public final class RestoreChecker implements Checker {
             }
             long revision = operation.answer().revision();
             if (Requests.isLinearizable((StoreRequest) operation.request()) && revision < floor) {
-                findings.add("stale: revision " + floor + " existed before the call: " + brief(operation));
+                findings.add("stale response: revision " + floor + " already existed before the call: " + brief(operation));
             }
             Operation restore = restores.get(epochOf(revision));
             if (restore != null && restore.isFail()) {
@@ -124,7 +124,7 @@ public final class RestoreChecker implements Checker {
                     && !range.countOnly()) {
                 long at = range.revision() == 0 ? revision : range.revision();
                 if (epochOf(at) != epochOf(revision)) {
-                    findings.add("read a revision from before a restore: " + brief(operation));
+                    findings.add("a read succeeded at a revision from before a restore: " + brief(operation));
                 }
                 List<RecordedKeyValue> kvs = ((Response.RangeResult) operation.answer()).kvs();
                 checkWritten(operation, at, kvs);
@@ -137,7 +137,7 @@ public final class RestoreChecker implements Checker {
                 boolean replaced = operation.failedWith(Failure.Kind.COMPACTED)
                         && range.revision() < lastEpoch(restore -> restore.callIndex() < operation.returnIndex());
                 if (!replaced && !compactions.mayReject(operation, range.revision(), floor)) {
-                    findings.add("rejected a revision that exists: " + operation);
+                    findings.add("an available revision was rejected as compacted or in the future: " + operation);
                 }
             }
         }

@@ -90,8 +90,7 @@ final class RevisionLog {
             source.revisions().forEach((revision, told) -> {
                 LogSource.Shown other = merged.get(revision);
                 if (other != null && !other.events().equals(told.events())) {
-                    findings.add("watches disagree on revision " + revision + ": " + source.watch() + " told "
-                            + told.events() + ", another " + other.events());
+                    findings.add("watches disagree on revision " + revision + ": " + source.watch() + " reported " + told.events() + ", but another watch reported " + other.events());
                 }
                 if (other == null || told.index() < other.index()) {
                     merged.put(revision, told);
@@ -102,7 +101,7 @@ final class RevisionLog {
             for (long revision : merged.subMap(source.from(), true, Math.max(source.from(), source.to()), true)
                     .keySet()) {
                 if (revision <= source.to() && !source.revisions().containsKey(revision)) {
-                    findings.add(source.watch() + " passed over revision " + revision + ", which another told");
+                    findings.add(source.watch() + " skipped revision " + revision + ", which another watch reported");
                 }
             }
         }
@@ -114,9 +113,8 @@ final class RevisionLog {
                 .filter(source -> source.from() <= revision && source.to() >= revision)
                 .findFirst()
                 .ifPresentOrElse(
-                        source -> findings.add("revision " + revision + " is missing: " + source.watch()
-                                + " tells of everything up to " + source.to() + " but not of it"),
-                        () -> findings.undecided("no watch on everything covers revision " + revision));
+                        source -> findings.add("revision " + revision + " is missing: " + source.watch() + " covers all keys up to revision " + source.to() + ", but reported no events for it"),
+                        () -> findings.undecided("no watch on all keys covers revision " + revision));
     }
 
     private static KeyTree after(KeyTree before, List<RecordedEvent> events) {

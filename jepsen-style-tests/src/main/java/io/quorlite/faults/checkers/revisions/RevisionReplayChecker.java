@@ -29,9 +29,8 @@ public final class RevisionReplayChecker implements Checker {
         Findings findings = new Findings(name());
         Replay replay = new Replay(history, findings);
         if (replay.log().knownTo() == RevisionLog.FIRST) {
-            findings.undecided("no watch on everything told of any write");
+            findings.undecided("no watch on all keys reported any write");
         }
-        return findings.verdict(history.storeOperations().count() + " calls against revisions 1 to "
-                + replay.log().knownTo());
+        return findings.verdict(history.storeOperations().count() + " calls checked against revisions 1 to " + replay.log().knownTo());
     }
 }

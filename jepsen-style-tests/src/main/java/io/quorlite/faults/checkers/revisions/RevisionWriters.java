@@ -140,12 +140,12 @@ final class RevisionWriters {
         }
         for (Operation operation : alike) {
             if (operation.isFail()) {
-                return what + " is of a call that failed for certain (aborted read): " + operation;
+                return what + " was written by a call that definitely failed (aborted read): " + operation;
             }
         }
         return alike.isEmpty()
-                ? what + " was written by nobody"
-                : what + " has no writer of its own (applied twice, or before it was asked for): like " + alike.get(0);
+                ? what + " was not written by any call"
+                : what + " matches only calls that wrote another revision or began later (applied twice, or before" + " the request was sent), such as " + alike.get(0);
     }
 
     private static boolean isKeyValueRequest(Operation operation) {

@@ -64,7 +64,7 @@ final class SingleWatchRules {
             if (ended || (created == message.is(Kind.CREATED) && !refused)) {
                 reportViolation(
                         "protocol",
-                        message.heard().kind() + " after " + (ended ? "the end" : created ? "creation" : "nothing"));
+                        message.heard().kind() + " message " + (ended ? "after the watch ended" : created ? "after the watch was already created" : "before the watch was created"));
             }
             created |= message.is(Kind.CREATED);
             ended |= message.heard().isEnd();
@@ -73,7 +73,7 @@ final class SingleWatchRules {
                 if (message.heard().revision() < message.lastRevision()) {
                     reportViolation(
                             "protocol",
-                            "header " + message.heard().revision() + " with events to " + message.lastRevision());
+                            "header revision " + message.heard().revision() + " is below the last event's revision " + message.lastRevision());
                 }
             } else if (message.is(Kind.PROGRESS)) {
                 told = Math.max(told, message.heard().revision());
@@ -86,14 +86,14 @@ final class SingleWatchRules {
     private void checkCompacted(Watch.Message message, long told) {
         long compacted = message.heard().compactRevision();
         if (told + 1 >= compacted || compacted > compactions.possiblyBy(message.index())) {
-            reportViolation("protocol", "needs " + (told + 1) + " but is refused as compacted to " + compacted);
+            reportViolation("protocol", "the watch needs revision " + (told + 1) + " next, but was wrongly canceled because of a compaction at revision " + compacted);
         }
     }
 
     private void checkFilter() {
         for (RecordedEvent event : watch.events()) {
             if (!watch.spec().wants(event)) {
-                reportViolation("filter", "unwanted " + event);
+                reportViolation("filter", "event outside the watch's range or filters: " + event);
             }
         }
     }
@@ -112,7 +112,7 @@ final class SingleWatchRules {
         SortedSet<String> seen = new TreeSet<>();
         for (RecordedEvent event : watch.events()) {
             if (!seen.add(event.revision() + " " + event.key())) {
-                reportViolation("unique", "twice " + event);
+                reportViolation("unique", "event delivered twice: " + event);
             }
         }
     }
@@ -126,7 +126,7 @@ final class SingleWatchRules {
                     reportViolation("atomic", "revision " + last + " is split over two messages");
                 }
                 if (message.heard().fragment() && !watch.spec().fragment()) {
-                    reportViolation("atomic", "fragments were not asked for");
+                    reportViolation("atomic", "received a fragment, but the watch did not request fragmentation");
                 }
                 last = message.lastRevision();
                 more = message.heard().fragment();
@@ -141,14 +141,14 @@ final class SingleWatchRules {
             if (message.is(Kind.EVENTS)) {
                 if (message.firstRevision() <= progress) {
                     reportViolation(
-                            "bookmarkable", "revision " + message.firstRevision() + " after progress " + progress);
+                            "bookmarkable", "event at revision " + message.firstRevision() + " after a progress notification for revision " + progress);
                 }
                 event = message.lastRevision();
             } else if (message.is(Kind.PROGRESS)) {
                 long made = message.heard().revision();
                 if (made < progress || made < event) {
                     reportViolation(
-                            "bookmarkable", "progress " + made + " after progress " + progress + " and event " + event);
+                            "bookmarkable", "progress notification for revision " + made + " after one for revision " + progress + " and an event at revision " + event);
                 }
                 progress = made;
             }
@@ -165,7 +165,7 @@ final class SingleWatchRules {
             return;
         }
         if (last > log.knownTo()) {
-            findings.undecided(watch + " told up to revision " + last + ", beyond " + log.knownTo());
+            findings.undecided(watch + " reported up to revision " + last + ", but the watches on all keys cover only up to revision " + log.knownTo());
             last = log.knownTo();
         }
         List<RecordedEvent> wanted = new ArrayList<>();
@@ -200,7 +200,7 @@ final class SingleWatchRules {
         boolean created = !event.isDelete() && event.kv().createRevision() == event.revision();
         boolean absent = log.state(event.revision() - 1).get(event.key()) == null;
         if (!event.isDelete() && created != absent) {
-            reportViolation("isCreate", event + (absent ? " on a key that was not there" : " on a key that was there"));
+            reportViolation("isCreate", event + (absent ? " is marked as an update, but the key did not exist" : " is marked as a create, but the key already existed"));
         }
     }
 
@@ -209,7 +209,7 @@ final class SingleWatchRules {
                 watch.spec().prevKv() ? log.state(event.revision() - 1).get(event.key()) : null;
         boolean mayBeGone = event.prevKv() == null && event.revision() <= compactions.possiblyBy(line);
         if (!Objects.equals(event.prevKv(), truly) && !mayBeGone) {
-            reportViolation("prevKv", event + " instead of " + truly);
+            reportViolation("prevKv", event + " should have the previous value " + truly);
         }
     }
 

@@ -29,10 +29,9 @@ public final class WatchRulesChecker implements Checker {
                     .check(watch.isOpen() ? completeTo : 0);
         }
         if (history.watches().stream().allMatch(watch -> watch.events().isEmpty())) {
-            findings.undecided("no watch told of any event");
+            findings.undecided("no watch reported any event");
         }
-        return findings.verdict(history.watches().size() + " watches against revisions 1 to "
-                + replay.log().knownTo());
+        return findings.verdict(history.watches().size() + " watches checked against revisions 1 to " + replay.log().knownTo());
     }
 
     /**

@@ -105,7 +105,7 @@ public final class CheckerSuite {
         try {
             verdicts.add(new LogScan(expected).check(logs));
         } catch (IOException e) {
-            verdicts.add(Verdict.unknown(LogScan.NAME, "the logs cannot be read: " + e));
+            verdicts.add(Verdict.unknown(LogScan.NAME, "cannot read the nodes' logs: " + e));
         }
         return verdicts;
     }

@@ -39,13 +39,13 @@ public final class BankChecker implements Checker {
                     .mapToLong(Long::longValue)
                     .sum();
             if (!answer.balances().keySet().equals(accounts)) {
-                findings.add("not all accounts: " + read);
+                findings.add("a read did not return exactly the bank's accounts: " + read);
             } else if (sum != total) {
-                findings.add("total is " + sum + " instead of " + total + ": " + read);
+                findings.add("the total balance is " + sum + " instead of " + total + ": " + read);
             }
         }
         if (reads.isEmpty()) {
-            findings.undecided("the bank was never read");
+            findings.undecided("no read of the accounts succeeded");
         }
         return findings.verdict(reads.size() + " reads of " + accounts.size() + " accounts");
     }

@@ -59,7 +59,7 @@ public final class HashAgreementChecker implements Checker {
             Operation first = operations.get(0);
             for (Operation other : operations) {
                 if (hash(other) != hash(first)) {
-                    findings.add("members differ at " + hashed + ": " + first + " and " + other);
+                    findings.add("the hashes of members differ at " + hashed + ": " + first + " and " + other);
                 }
             }
         });
@@ -69,7 +69,7 @@ public final class HashAgreementChecker implements Checker {
                 .max()
                 .orElse(0);
         if (most < nodes) {
-            findings.undecided("at most " + most + " of " + nodes + " members were hashed at one revision");
+            findings.undecided("only " + most + " of " + nodes + " members returned a hash for a common revision");
         }
         return findings.verdict(answers.size() + " revisions hashed, by up to " + most + " members");
     }

@@ -41,7 +41,7 @@ public final class LastReadsChecker implements Checker {
                 .distinct()
                 .count();
         if (answered < nodes) {
-            findings.undecided(answered + " of " + nodes + " members answered the workload's last reads");
+            findings.undecided("only " + answered + " of " + nodes + " members served the workload's final reads");
         }
         return findings.verdict(answered + " members");
     }

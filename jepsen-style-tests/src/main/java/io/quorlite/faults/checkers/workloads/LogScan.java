@@ -61,7 +61,7 @@ public final class LogScan {
             }
         }
         if (logs == 0) {
-            findings.undecided("no logs below " + folder.getFileName());
+            findings.undecided("no log files found in " + folder.getFileName());
         }
         return findings.verdict(logs + " logs");
     }

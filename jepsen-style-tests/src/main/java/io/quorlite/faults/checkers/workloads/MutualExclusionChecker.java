@@ -72,7 +72,7 @@ public final class MutualExclusionChecker implements Checker {
             findings.undecided("no lock was ever held");
         }
         return findings.verdict(
-                byLock.values().stream().mapToInt(List::size).sum() + " holds of " + byLock.size() + " locks");
+                byLock.values().stream().mapToInt(List::size).sum() + " acquisitions of " + byLock.size() + " locks");
     }
 
     private static void extend(List<Hold> holds, String owner, Operation operation) {
@@ -102,10 +102,10 @@ public final class MutualExclusionChecker implements Checker {
         Hold highest = null;
         for (Hold hold : inTime) {
             if (longest != null && hold.fromNanos < longest.toNanos) {
-                findings.add("lock " + lock + " is held by " + longest + " and by " + hold);
+                findings.add("lock " + lock + " is held by " + longest + " and by " + hold + " at the same time");
             }
             if (highest != null && hold.fence <= highest.fence) {
-                findings.add("lock " + lock + ": the fence does not grow from " + highest + " to " + hold);
+                findings.add("lock " + lock + ": the fencing token does not increase from " + highest + " to " + hold);
             }
             longest = longest == null || hold.toNanos > longest.toNanos ? hold : longest;
             highest = highest == null || hold.fence > highest.fence ? hold : highest;

@@ -32,7 +32,7 @@ public final class SetChecker implements Checker {
             if (operation.request() instanceof WorkloadRequest.SetAdd add) {
                 OneSet set = sets.computeIfAbsent(add.set(), OneSet::new);
                 if (set.adds.put(add.element(), operation) != null) {
-                    findings.undecided("added twice: " + add);
+                    findings.undecided("cannot check an element that was added twice: " + add);
                 }
             } else if (operation.isOk() && operation.request() instanceof WorkloadRequest.SetRead read) {
                 sets.computeIfAbsent(read.set(), OneSet::new).reads.add(new Read(operation));
@@ -89,16 +89,16 @@ public final class SetChecker implements Checker {
         private void checkElements(Read read, Findings findings) {
             Operation operation = read.operation();
             if (read.elements().size() < read.listed().size()) {
-                findings.add("set " + name + " holds an element twice: " + operation);
+                findings.add("set " + name + " contains an element twice: " + operation);
             }
             for (String element : read.elements()) {
                 Operation add = adds.get(element);
                 if (add == null) {
-                    findings.add("set " + name + " holds " + element + ", which nobody added: " + operation);
+                    findings.add("set " + name + " contains " + element + ", which was never added: " + operation);
                 } else if (add.isFail()) {
-                    findings.add("set " + name + " holds " + element + ", which failed for certain: " + add);
+                    findings.add("set " + name + " contains " + element + ", although its add definitely failed: " + add);
                 } else if (operation.returnIndex() < add.callIndex()) {
-                    findings.add("set " + name + " holds " + element + " before it was added: " + operation);
+                    findings.add("set " + name + " contains " + element + " before it was added: " + operation);
                 }
                 knownSince.merge(element, operation.returnIndex(), Math::min);
             }
@@ -122,11 +122,9 @@ public final class SetChecker implements Checker {
                     findings.undecided("set " + name + " was not read after " + element + " had been added");
                 }
             } else if (missing.size() == after.size()) {
-                findings.add("lost: " + element + " of set " + name + ", known since line " + (since + 1));
+                findings.add("lost: " + element + " was in set " + name + " at line " + (since + 1) + ", but is missing from all later reads");
             } else if (!missing.isEmpty()) {
-                findings.add("stale: " + element + " of set " + name + ", known since line " + (since + 1)
-                        + ", is missing at line " + (missing.get(0).callIndex() + 1) + " and " + (missing.size() - 1)
-                        + " other reads");
+                findings.add("stale: " + element + " was in set " + name + " at line " + (since + 1) + ", but is missing from the read at line " + (missing.get(0).callIndex() + 1) + " and from " + (missing.size() - 1) + " other reads");
             }
         }
     }

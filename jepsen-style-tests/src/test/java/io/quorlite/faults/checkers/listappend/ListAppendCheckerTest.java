@@ -173,7 +173,7 @@ class ListAppendCheckerTest {
         assertThat(check(lines()).explanation())
                 .contains("T1 (process 1, line 3, OK) [read(x) -> []]")
                 .contains("before T0 [rw] x: was read as [], before 1")
-                .contains("before T1 [time] which began after it had ended");
+                .contains("before T1 [time] which began after the former had completed");
     }
 
     @Test

@@ -44,7 +44,7 @@ class MutatedHistoriesTest {
 
     @Test
     void findsARevisionThatOneNodeLeftOut() {
-        assertRejected("passed over", harm -> {
+        assertRejected("skipped revision", harm -> {
             long lost = 2 + harm.lastRevision() / 2;
             for (int line : harm.deliveryLines(heard -> heard.watch() == 1)) {
                 List<RecordedEvent> events = harm.heard(line).events();
@@ -101,7 +101,7 @@ class MutatedHistoriesTest {
 
     @Test
     void findsWriteThatNoClientRequested() {
-        assertRejected("written by nobody", harm -> {
+        assertRejected("not written by any call", harm -> {
             long revision = harm.lastRevision() + 1;
             deliverToAll(harm, RecordedEvent.put(new RecordedKeyValue("z", "ghost", revision, revision, 1, 0), null));
         });
@@ -157,7 +157,7 @@ class MutatedHistoriesTest {
 
     @Test
     void findsAReadOfOldDataUnderANewRevision() {
-        assertRejected("wrong answer", harm -> {
+        assertRejected("wrong response", harm -> {
             Operation read = needed(harm.pick(operation -> isOkRead(operation)
                     && ((Response.RangeResult) operation.answer()).kvs().size() == 1));
             Response.RangeResult answer = (Response.RangeResult) read.answer();
@@ -193,7 +193,7 @@ class MutatedHistoriesTest {
 
     @Test
     void findsDeletionOfOnlySomeKeysOfLease() {
-        assertRejected("written by nobody", harm -> {
+        assertRejected("not written by any call", harm -> {
             Operation grant = needed(
                     harm.pick(operation -> operation.isOk() && operation.request() instanceof StoreRequest.LeaseGrant));
             long lease = ((StoreRequest.LeaseGrant) grant.request()).id();
@@ -272,9 +272,9 @@ class MutatedHistoriesTest {
                     null);
             harm.append(atTwo, new Response.RangeResult(harm.lastRevision(), List.of(), 0, false), null);
         });
-        assertRejected("not due", harm -> harm.append(atTwo, null, new Failure(Failure.Kind.FUTURE_REVISION, "")));
+        assertRejected("available revision was rejected", harm -> harm.append(atTwo, null, new Failure(Failure.Kind.FUTURE_REVISION, "")));
         assertRejected(
-                "not due",
+                "available revision was rejected",
                 harm -> harm.append(
                         new StoreRequest.Range(RecordedRange.ALL, harm.lastRevision(), 0, false, false),
                         null,

@@ -104,8 +104,8 @@ class WorkloadCheckersTest {
         script.call(new SetRead("s"), new SetElements(List.of("1", "9", "2", "2")));
         script.call(new SetAdd("s", "2"), new Done());
 
-        assertFinding(set, "failed for certain");
-        assertFinding(set, "nobody added");
+        assertFinding(set, "definitely failed");
+        assertFinding(set, "never added");
         assertFinding(set, "before it was added");
         assertFinding(set, "twice");
     }
@@ -158,7 +158,7 @@ class WorkloadCheckersTest {
         script.call(new LockRelease("l", "a"), new Done());
         script.call(new LockAcquire("l", "b"), new LockHeld(2, 5 * MILLIS));
 
-        assertFinding(lock, "fence");
+        assertFinding(lock, "fencing token");
     }
 
     @Test
