@@ -10,7 +10,7 @@
   </parent>
   <artifactId>benchmarks</artifactId>
   <name>Quorlite: benchmarks</name>
-  <description>A load program that measures this store and etcd side by side in one run, and microbenchmarks.</description>
+  <description>Load generators that compare Quorlite with etcd, dqlite and SQLite, and JMH microbenchmarks.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- used only in a source checkout -->

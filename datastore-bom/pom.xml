@@ -8,8 +8,8 @@
   <artifactId>datastore-bom</artifactId>
   <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Quorlite: versions</name>
-  <description>The libraries of one release of Quorlite, to be imported where dependencies are managed.</description>
+  <name>Quorlite: BOM</name>
+  <description>The bill of materials with the versions of Quorlite's libraries, for import into dependencyManagement.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url><distribution>repo</distribution></license>
   </licenses>

@@ -9,8 +9,8 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>datastore-client</artifactId>
-  <name>Quorlite: JDBC over the network</name>
-  <description>Opens the SQL databases of a cluster elsewhere, for programs without a store in them.</description>
+  <name>Quorlite: JDBC network client</name>
+  <description>The JDBC driver's gRPC transport, for applications that connect to a remote cluster instead of embedding a member.</description>
 
   <!-- every dependency here can conflict with the versions in users' applications -->
   <dependencies>

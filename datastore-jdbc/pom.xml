@@ -9,8 +9,8 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>datastore-jdbc</artifactId>
-  <name>Quorlite: JDBC</name>
-  <description>JDBC for replicated SQLite databases, over a port that the store implements: it brings neither engine nor server.</description>
+  <name>Quorlite: JDBC driver</name>
+  <description>The JDBC driver for Quorlite's replicated SQLite databases. Needs datastore-core (embedded) or datastore-client (remote).</description>
 
   <properties>
     <test.forks>2</test.forks>

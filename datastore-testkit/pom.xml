@@ -10,7 +10,7 @@
   </parent>
   <artifactId>datastore-testkit</artifactId>
   <name>Quorlite: test kit</name>
-  <description>A cluster in the JVM for the tests of whoever embeds the datastore: members can be killed, paused and cut off.</description>
+  <description>An in-process cluster for testing applications that embed Quorlite. Tests can kill and partition its members.</description>
 
   <properties>
     <test.forks>4</test.forks>

@@ -10,8 +10,8 @@
   </parent>
   <artifactId>quorlite-dist</artifactId>
   <packaging>pom</packaging>
-  <name>Quorlite: archive with a Java runtime</name>
-  <description>The node agent for machines without Java and without a network.</description>
+  <name>Quorlite: distribution</name>
+  <description>The release archive and Debian package of node-agent. Both include a Java runtime and can be installed offline.</description>
 
   <properties>
     <!-- the home of the JDK that supplies the runtime, 25 or newer; empty selects the newest on this host -->

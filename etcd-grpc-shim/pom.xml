@@ -9,8 +9,8 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>etcd-grpc-shim</artifactId>
-  <name>Quorlite: etcd face</name>
-  <description>The etcd v3 API over gRPC and HTTP in front of a datastore: translates, validates, streams; stores nothing.</description>
+  <name>Quorlite: etcd API server</name>
+  <description>Serves a Quorlite datastore to clients through the etcd v3 API, over gRPC and HTTP, and serves remote JDBC sessions.</description>
 
   <properties>
     <!-- this module's tests spend about half of their time waiting -->

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>jepsen-style-tests</artifactId>
   <name>Quorlite: fault injection</name>
-  <description>Tests that drive real node processes through crashes, and the evidence behind the choice of engine.</description>
+  <description>System tests, and a harness that checks the consistency of real node processes under process, network, disk and clock faults.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- useful only in a clone -->

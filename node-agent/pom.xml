@@ -10,7 +10,7 @@
   </parent>
   <artifactId>node-agent</artifactId>
   <name>Quorlite: node agent</name>
-  <description>The process: a datastore member with its etcd face, started and configured from the command line.</description>
+  <description>The server process, which runs one cluster member with its etcd and admin APIs, and the command-line tool that operates it.</description>
 
   <properties>
     <test.forks>4</test.forks>

@@ -12,7 +12,7 @@
   <artifactId>quorlite-raft-engine</artifactId>
   <name>Quorlite: SOFAJRaft, repackaged</name>
   <description>
-    The unmodified classes of SOFAJRaft 1.4.1 under a package of ours, without its stock transport and RocksDB stores
+    The unmodified classes of SOFAJRaft 1.4.1, relocated to io.quorlite.sofajraft, without its default transport and RocksDB stores
     (docs/adr/0001). There is no source code in this module.
   </description>
 
