@@ -1,16 +1,16 @@
-/* Gives a process a wall clock of its own; the monotonic clock stays what it is.
+/* A preloaded library that shifts a process's wall clock or changes its speed. The monotonic clock is unaffected.
  *
  *   cc -O2 -shared -fPIC -o wallclock.so wallclock.c -ldl
  *   LD_PRELOAD=wallclock.so WALLCLOCK=file program
  *
- * The file holds three 64-bit integers in the machine's byte order, read at every look at the clock: how far the clock is
- * off in nanoseconds; how fast it runs, in millionths; since when, in nanoseconds of the true wall clock. Whoever changes
- * it first sets the speed to a million, so that no look in between sees a speed counted from the wrong moment.
+ * The file holds three 64-bit integers in native byte order, which are read on every clock query: the offset in nanoseconds,
+ * the speed in millionths of real time, and the real wall-clock time in nanoseconds at which that speed took effect. A writer
+ * must first reset the speed to one million, so that a concurrent reader never combines a speed with the wrong start time.
  *
- * Waits until a moment of the wall clock are moved to where that moment truly is. A thread that waits already is not woken
+ * The deadline of a timed wait on the wall clock is converted to real time. A thread that is already waiting is not woken
  * when the clock jumps. Needs glibc 2.30 or newer.
  *
- * libfaketime does not serve here: it makes timed waits of a JVM on the monotonic clock return at once, or never.
+ * libfaketime is unsuitable: it makes a JVM's timed waits on the monotonic clock return immediately or never.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -25,7 +25,7 @@
 
 #define SECOND 1000000000LL
 #define MILLION 1000000LL
-/* Moments of the monotonic clock count from the machine's start, those of the wall clock from 1970. */
+/* A smaller deadline belongs to the monotonic clock, which counts from boot; the wall clock counts from 1970. */
 #define WALL_SECONDS_MIN 1000000000L
 
 struct wallclock {
@@ -60,7 +60,7 @@ static void set(struct timespec *t, int64_t nanos) {
     t->tv_nsec = nanos % SECOND;
 }
 
-/* How far the clock has run ahead because it runs at another speed. */
+/* Returns the nanoseconds that the fake clock has gained, or lost if negative, because of its changed speed. */
 static int64_t drift(int64_t now) {
     int64_t extra = wall->speed - MILLION;
     return extra == 0 ? 0 : (now - wall->since) / MILLION * extra;
@@ -68,7 +68,7 @@ static int64_t drift(int64_t now) {
 
 int clock_gettime(clockid_t clock, struct timespec *t) {
     if (true_gettime == NULL) {
-        begin(); /* another library's constructor asks before ours ran */
+        begin(); /* another library's constructor read the clock before this library's constructor ran */
     }
     int result = true_gettime(clock, t);
     if (result == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {

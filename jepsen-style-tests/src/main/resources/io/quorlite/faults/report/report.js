@@ -16,7 +16,7 @@
   const lanesTop = leaderTop + (nodeNames.length ? ROW + 4 : 0);
   const height = lanesTop + run.lanes * lane + 6;
   const load = run.phases.find(phase => phase.name === "load");
-  let from = load ? Math.max(0, load.at - 1000) : 0, to = end, marked = null; // skip the nodes' startup
+  let from = load ? Math.max(0, load.at - 1000) : 0, to = end, marked = null; // initially skip the nodes' startup
 
   const width = () => canvas.clientWidth || 1200;
   const x = time => LEFT + (time - from) / (to - from) * (width() - LEFT);
@@ -43,7 +43,7 @@
       context.fillRect(x(at), AXIS, 1, height - AXIS);
       label(step >= 100 ? (at / 1000).toFixed(step >= 1000 ? 0 : 1) + " s" : at.toFixed(step < 1 ? 2 : 0) + " ms", x(at) + 2, 14, "#5a636d");
     }
-    const free = [0, 0, 0]; // the right edge of the last label in each row; labels of close phases are stacked
+    const free = [0, 0, 0]; // the first free x position in each row of labels; close phases need separate rows
     for (const phase of run.phases) {
       if (visible(phase.at, phase.at)) {
         context.fillStyle = "#1d2329";
@@ -57,7 +57,7 @@
     }
   }
 
-  /** Draws a histogram of the operations that completed in each time slice of the view, by outcome. */
+  /** Draws the number of operations that completed in each time slice of the view, by outcome. */
   function drawRate() {
     const slices = Math.max(1, Math.floor((width() - LEFT) / 4));
     const counts = OUTCOMES.map(() => new Float64Array(slices));
@@ -106,7 +106,7 @@
     }
   }
 
-  /** Draws the operations, with rarer outcomes on top: unknown over failed over ok. */
+  /** Draws the operations, with rarer outcomes on top: unknown over failed, and failed over ok. */
   function drawOperations() {
     label("clients", 4, lanesTop + 12);
     OUTCOMES.forEach(([, colour], outcome) => {
@@ -191,7 +191,7 @@
   }));
   document.querySelectorAll("[data-line]").forEach(link => link.addEventListener("click", () => {
     const line = Number(link.dataset.line);
-    // The history line may be a call's completion or a watch message, so select the last call invoked at or before it.
+    // The linked history line may be a completion or a watch event, so select the last operation invoked at or before that line.
     marked = run.operations.reduce((best, operation) => operation.n <= line && (!best || operation.n > best.n) ? operation : best, null);
     if (marked) {
       const around = Math.max((marked.t - marked.f) * 5, 20);

@@ -3,7 +3,7 @@
 import { Chart, clock, element } from "/ui/charts.js";
 
 const PAUSE_MILLIS = 2000;
-const STATUS_EVERY = 2; // polls; less often, because the node must query all other members
+const STATUS_EVERY = 2; // fetch the status only on every second poll, because the node must query all other members for it
 const KEPT_MILLIS = 600_000;
 const EVENTS_SHOWN = 30;
 const DATABASES_SHOWN = 12;
@@ -132,7 +132,7 @@ function showActivity(activity) {
     if (activity.node !== seen.node) [events, samples] = [[], []];
     seen = { node: activity.node, started: activity.started, step: 0, begin: Date.now() - activity.step * activity.stepMillis };
   }
-  const known = seen.step; // a concurrent request may already have advanced the step
+  const known = seen.step; // number of the newest sample received; a concurrent request may already have advanced it
   const isNew = one => one.number > known;
   seen.step = Math.max(known, activity.step);
   for (const sample of activity.samples.filter(isNew)) {
@@ -158,7 +158,7 @@ function showActivity(activity) {
 // ---- polling
 
 async function ask(path) {
-  const key = location.hash.slice(1); // set if node-agent ui serves this page
+  const key = location.hash.slice(1); // the access key in the URL that node-agent ui prints; otherwise empty
   const reply = await fetch(path, { headers: key ? { Authorization: "Bearer " + key } : {}, signal: AbortSignal.timeout(10_000) });
   const answer = await reply.json();
   if (!reply.ok) throw Object.assign(new Error([answer.message, answer.hint].filter(Boolean).join(" ")), { told: true });
