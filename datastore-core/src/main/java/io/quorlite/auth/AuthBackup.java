@@ -20,8 +20,9 @@ public final class AuthBackup {
     }
 
     /**
-     * Returns the record that a backup of {@code records} needs so that restoring it disables authentication, or an
-     * empty list if {@code records} already has an authentication state.
+     * Returns an extra system record, "authentication disabled", to add to a backup whose {@code records} have no
+     * authentication setting. Without that record, a restore would keep the target's setting. Returns an empty list if
+     * {@code records} already has a setting.
      */
     public static List<SystemRecord> missingState(List<SystemRecord> records) {
         return state(records) != null

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to users and roles that follows etcd's rules. Given the current state, it produces a transaction on system
- * records that succeeds only if the auth state is still the same when the transaction is applied.
+ * A change to users and roles that follows etcd's rules. Given the current {@link AuthState}, it produces a transaction
+ * on system records (cluster metadata) that succeeds only if no other auth change has been applied in between.
  */
 @FunctionalInterface
 public interface AuthChange {
@@ -19,8 +19,8 @@ public interface AuthChange {
     String NO_PASSWORD_FITS = "*";
 
     /**
-     * The maximum number of users and roles combined. They are limited because every member keeps them in memory and
-     * each change copies the map.
+     * The maximum number of users and roles combined. Every member keeps all of them in memory, and each change copies
+     * the whole map of users or roles.
      */
     int NAMES_MAX = 20_000;
 

@@ -20,17 +20,20 @@ public final class AuthException extends RuntimeException {
          * enabled again after the login.
          */
         AUTH_OLD_REVISION,
-        /** The caller is not authenticated, or the request has an empty user name. */
+        /**
+         * The caller is not authenticated, or the request has an empty user name. etcd reports both cases with the same
+         * error.
+         */
         USER_NAME_EMPTY,
         USER_EXISTS,
         USER_NOT_FOUND,
         ROLE_NAME_EMPTY,
         ROLE_EXISTS,
         ROLE_NOT_FOUND,
-        /** The user does not have the role. */
+        /** The role to revoke has not been granted to the user. */
         ROLE_NOT_GRANTED,
         PERMISSION_NOT_GIVEN,
-        /** The role does not have the permission. */
+        /** The permission to revoke has not been granted to the role. */
         PERMISSION_NOT_GRANTED,
         PERMISSION_DENIED,
         /** The change would leave no user that can administer users, or grants a permission on an empty key range. */
@@ -39,7 +42,10 @@ public final class AuthException extends RuntimeException {
         ROOT_USER_NOT_FOUND,
         /** Authentication cannot be enabled because the user root does not have the role root. */
         ROOT_ROLE_NOT_GRANTED,
-        /** The cluster has not been finalized to the version that introduced users and roles. */
+        /**
+         * Users and roles are not available yet, because the rolling upgrade to the cluster version that introduced
+         * them has not been finalized.
+         */
         NOT_FINALIZED,
         /** A name, user or role is too large for a system record, or there are too many users and roles. */
         REQUEST_TOO_LARGE

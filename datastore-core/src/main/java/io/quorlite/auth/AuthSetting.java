@@ -1,7 +1,8 @@
 package io.quorlite.auth;
 
 /**
- * The cluster-wide authentication setting and its revisions.
+ * The cluster-wide setting of whether authentication is enabled, with the auth revisions that decide whether logins and
+ * grants of the role root are still valid.
  *
  * @param revision the auth revision, counted as in etcd: it starts at 1 and grows with changes to users, roles and this
  *     setting

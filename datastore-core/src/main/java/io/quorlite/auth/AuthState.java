@@ -198,8 +198,8 @@ public final class AuthState {
     }
 
     /**
-     * Returns whether the role has not been deleted since it was granted. The role root can be granted even if it does
-     * not exist.
+     * Returns whether a grant is still in effect, that is, its role has not been deleted since the grant. The role root
+     * is special: it can be granted without having been created.
      */
     private boolean isValid(Grant grant) {
         if (grant.role().equals(ROOT)) {

@@ -5,16 +5,19 @@ package io.quorlite.auth;
  * is allowed.
  */
 public sealed interface Caller {
-    /** The embedding application, and any client that it has authenticated by other means. Has all permissions. */
+    /**
+     * The caller identity that has all permissions. Used for the application that embeds Quorlite, and for clients that
+     * this application has authenticated itself.
+     */
     Caller HOST = new Host();
 
     /** An unauthenticated caller. */
     Caller NOBODY = new Nobody();
 
-    /** See {@link #HOST}. */
+    /** The type of {@link #HOST}: the application that embeds Quorlite, which has all permissions. */
     record Host() implements Caller {}
 
-    /** See {@link #NOBODY}. */
+    /** The type of {@link #NOBODY}: an unauthenticated caller. */
     record Nobody() implements Caller {}
 
     /**

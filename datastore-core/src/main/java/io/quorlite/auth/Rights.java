@@ -27,7 +27,7 @@ public final class Rights {
     /** No permissions, because the user does not exist. A client certificate can name such a user. */
     static final Rights UNKNOWN = new Rights(null, false, false, NO_KEYS, NO_KEYS);
 
-    private final @Nullable Kind rejection; // if set, every check fails with this error
+    private final @Nullable Kind rejection; // if not null, every permission check throws an AuthException of this kind
     private final boolean known;
     private final boolean root;
     private final RangeSet readable;
@@ -86,7 +86,8 @@ public final class Rights {
     }
 
     /**
-     * Checks write permission on all of {@code keys}. It seeks instead of iterating, so a large set is cheap to check.
+     * Checks that the caller may write all of {@code keys}. Skips over each permitted key range instead of testing
+     * every key, so many keys are cheap to check.
      */
     void requireWriteOfAll(RangeSet.Keys keys) {
         if (root) {

@@ -43,10 +43,13 @@ public sealed interface Command
         public record Remaining(long id, long remainingSeconds) {}
     }
 
-    /** Compacts the key space up to a main revision. */
+    /** Compacts the key-value history up to {@code revision}, as etcd's Compact call does. */
     record Compact(long revision) implements Command {}
 
-    /** Changes system records (cluster metadata), which are stored separately from the key space. */
+    /**
+     * Changes system records: cluster metadata such as members, alarms and users, which is stored separately from the
+     * clients' keys.
+     */
     record SystemWrite(SystemTxn txn) implements Command {}
 
     /**
@@ -81,9 +84,9 @@ public sealed interface Command
     record Login(String user, long since, Bytes token) implements Command {}
 
     /**
-     * A command that takes effect only if its log entry has the given {@code term}, and is a no-op otherwise. Used for
-     * decisions that a leader makes by its own clock: its proposal can still reach the log of a later leader, which has
-     * newer information.
+     * A command that takes effect only if its log entry has the Raft term {@code term}, and is a no-op otherwise. Used
+     * for decisions that a leader makes by its own clock, such as expiring a lease: a deposed leader's proposal may be
+     * forwarded to its successor, and must not take effect there.
      */
     record InTerm(long term, Command command) implements Command {
         public InTerm {

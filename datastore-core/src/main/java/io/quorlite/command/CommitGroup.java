@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit group: transactions of one SQL database that the leader ran in sequence and that are committed together. It
- * identifies the state on which it was built, and is a no-op on any other state.
+ * A commit group: transactions of one SQL database that the leader ran in sequence and that are committed together in
+ * one log entry. {@code sequence} and {@code baseHash} identify the database state on which the leader ran them; on any
+ * other state the group is a no-op.
  *
  * @param database the id of the database
  * @param sequence the previous commit group's sequence number plus one
@@ -31,8 +32,11 @@ public record CommitGroup(
     }
 
     /**
-     * Returns the commit group in a command from a log entry of {@code term}, or null if the command is not a commit
-     * group or is bound to another term.
+     * Extracts the commit group from a committed command, unwrapping an {@link Command.InTerm} command if its term
+     * matches.
+     *
+     * @param term the Raft term of the log entry that contains {@code command}
+     * @return null if the command is not a commit group, or is valid only in another term
      */
     public static @Nullable CommitGroup in(Command command, long term) {
         Command free = command instanceof InTerm bound && bound.term() == term ? bound.command() : command;

@@ -67,7 +67,10 @@ final class CommitGroupCodec {
         }
     }
 
-    /** Returns the index of each distinct SQL string, and appends the strings to {@code inOrder}. */
+    /**
+     * Numbers the distinct SQL strings of a commit group, so that each is encoded only once. Returns a map from SQL
+     * string to number, and appends the strings to {@code inOrder} in that order.
+     */
     private static Map<String, Integer> texts(CommitGroup round, List<String> inOrder) {
         Map<String, Integer> numbers = new TreeMap<>();
         for (SqlTransaction transaction : round.transactions()) {

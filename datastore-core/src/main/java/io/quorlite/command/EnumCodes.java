@@ -5,8 +5,8 @@ import io.quorlite.mvcc.Op;
 import java.util.List;
 
 /**
- * The numeric codes of enum constants in the log. A code is an index into one of these lists, not an ordinal, so an
- * enum may be reordered. The lists may only be appended to.
+ * Maps the constants of an enum to the numeric codes that represent them in Raft log entries. A code is an index into a
+ * list in this class, not an ordinal, so the enum may be reordered. The lists may only be appended to.
  */
 final class EnumCodes<E extends Enum<E>> {
     static final EnumCodes<Op.SortOrder> ORDERS =

@@ -11,20 +11,24 @@ public sealed interface RestoreStep extends Command {
     /** Returns the id of the restore, which the proposing member generates randomly. */
     long id();
 
-    /** Starts staging a backup of the given size, discarding any staged backup that was not loaded. */
+    /**
+     * The first step of an online restore: each member starts to stage a backup of {@code bytes} bytes, and discards
+     * the staged data of any unfinished restore.
+     */
     record Begin(@Override long id, long bytes) implements RestoreStep {}
 
-    /** Appends a chunk to the staged backup. */
+    /** A step of an online restore that appends {@code data} to the backup file that each member is staging. */
     record Chunk(@Override long id, long offset, Bytes data) implements RestoreStep {}
 
     /**
-     * Replaces all keys and leases with the staged backup, at the end of the log entry that contains this step.
+     * The last step of an online restore: each member replaces all keys and leases with the backup that it has staged.
+     * Takes effect after the other commands of the same log entry.
      *
-     * @param hash the hash of all chunks
+     * @param hash the hash of all chunks of the backup
      * @param revision the revision from which the cluster continues; all earlier revisions are compacted
      */
     record Load(@Override long id, long hash, long revision) implements RestoreStep {}
 
-    /** Discards the staged chunks. */
+    /** A step that aborts an online restore: each member discards the backup chunks that it has staged. */
     record Drop(@Override long id) implements RestoreStep {}
 }

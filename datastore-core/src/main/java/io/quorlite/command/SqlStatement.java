@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An SQL statement with the inputs that every member needs to run it deterministically.
  *
- * @param delayMillis the statement's time, relative to the start of its commit group; negative if the client issued it
- *     before the group began
+ * @param delayMillis the current time that the statement sees, as an offset from {@link CommitGroup#timeMillis};
+ *     negative if the client issued the statement before its commit group began
  * @param counts whether the number of changed rows is part of the result
- * @param timeless a bit mask of the functions that must not read the current time in this statement
+ * @param timeless a bit mask of the SQL functions that must not read the current time in this statement
  * @param memory the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement; null if
  *     the statement does not use them
  * @param resultCode SQLite's result code, 0 on success. A failed statement may still have changed rows.
@@ -26,12 +26,14 @@ public record SqlStatement(
         parameters = List.copyOf(parameters);
     }
 
-    /** An upper bound for the encoded size of a statement's numbers and flags. */
+    /**
+     * An upper bound for the bytes that a statement takes in a log entry, not counting its SQL string and parameters.
+     */
     private static final int NUMBERS_BYTES = 40;
 
     /**
-     * Returns an upper bound for the encoded size in the log. It excludes the SQL string, which is stored once per
-     * commit group.
+     * Returns an upper bound for the bytes that this statement takes in a Raft log entry. Excludes the SQL string,
+     * which an entry stores only once for all statements that use it.
      */
     public long bytes() {
         long bytes = NUMBERS_BYTES;

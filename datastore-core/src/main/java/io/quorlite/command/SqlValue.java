@@ -47,7 +47,7 @@ public sealed interface SqlValue {
         throw new IllegalArgumentException("unsupported type for an SQLite value: " + value.getClass());
     }
 
-    /** Returns an upper bound for the encoded size in the log. */
+    /** Returns an upper bound for the bytes that this value takes in a Raft log entry. */
     default long bytes() {
         if (this instanceof Text text) {
             return LENGTH_BYTES + SqlStatement.textBytes(text.value);

@@ -86,7 +86,10 @@ final class SystemTxnCodec {
         out.bytes(Bytes.wrap(name.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Reads a record name. Non-ASCII bytes decode to replacement characters, which name validation rejects. */
+    /**
+     * Reads the name of a system record. Non-ASCII bytes decode to replacement characters, which {@link SystemTxn}
+     * later rejects as an invalid name.
+     */
     private static String readName(ByteReader in) {
         return new String(in.bytes().unsafeArray(), StandardCharsets.US_ASCII);
     }

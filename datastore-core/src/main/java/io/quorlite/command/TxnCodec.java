@@ -52,7 +52,11 @@ final class TxnCodec {
 
     private TxnCodec() {}
 
-    /** @param depth how many transactions this one is inside of */
+    /**
+     * Encodes a transaction.
+     *
+     * @param depth the nesting depth of {@code txn}; 0 for a top-level transaction
+     */
     static void writeTxn(ByteWriter out, Txn txn, int depth) {
         if (depth > Txn.DEPTH_MAX) {
             throw new IllegalArgumentException("transactions nested deeper than " + Txn.DEPTH_MAX);

@@ -12,14 +12,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The SQL databases that are appended to a key-value store's database in the same file, each named by its id in hex.
- * Stateless.
+ * Reads the SQL databases in a backup or snapshot file. Such a file holds the key-value store's SQLite database,
+ * followed by a {@link Bundle} with one part per SQL database, named by the database id in hex. Stateless.
  */
 public final class AppendedDatabases {
     private AppendedDatabases() {}
 
     /**
-     * Locates the appended databases and checks that they are exactly those listed in the store's system records.
+     * Locates the SQL databases that follow the key-value database in {@code file}, and checks that they are exactly
+     * those listed in that database's system records.
      *
      * @param end the file offset at which the appended databases end
      * @throws CorruptBundleException if a database is missing or unexpected
@@ -36,8 +37,8 @@ public final class AppendedDatabases {
     }
 
     /**
-     * Durably extracts the appended databases into separate files. Afterwards {@code file} contains only the key-value
-     * store.
+     * Durably extracts the SQL databases that follow the key-value database in {@code file} into separate files.
+     * Afterwards {@code file} contains only the key-value database.
      *
      * @param directory the target directory, created if missing
      * @param shift added to each database id to form its file name

@@ -5,13 +5,21 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Revision;
 import io.quorlite.mvcc.RowView;
 
-/** A reusable view of the row that was last found in the row cache, {@link RowCache}. Not thread-safe. */
+/**
+ * A reusable {@link RowView} of a key-value pair that a lookup has copied from the {@link RowCache}. Reuse avoids an
+ * allocation per row. Not thread-safe.
+ */
 final class CachedRow implements RowView {
     final RowCache.Scratch scratch = new RowCache.Scratch();
     private Bytes key = Bytes.EMPTY;
     private long packed;
 
-    /** Sets the key and packed revision of the row in {@link #scratch}, and returns this view. */
+    /**
+     * Completes this view after a cache lookup has filled {@link #scratch}, which holds neither the key nor the
+     * revision, and returns this view.
+     *
+     * @param packed the row's main and sub revision, packed into one number
+     */
     CachedRow of(Bytes key, long packed) {
         this.key = key;
         this.packed = packed;

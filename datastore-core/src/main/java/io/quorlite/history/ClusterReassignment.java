@@ -27,8 +27,9 @@ public final class ClusterReassignment {
     private ClusterReassignment() {}
 
     /**
-     * Verifies the database as a member does at startup, then sets its cluster id and syncs it with everything that it
-     * has applied. It builds no key index, because a CLI command has less memory than a member.
+     * Verifies a key-value database's checksums as a member does at startup, then sets its cluster id and syncs the
+     * file to disk. Unlike a member, builds no in-memory key index, because this runs in a CLI command with a smaller
+     * heap.
      *
      * @param file a database to which this process has exclusive access
      * @throws io.quorlite.sqlite.CorruptDatabaseException if any record that is read is corrupt
@@ -65,8 +66,8 @@ public final class ClusterReassignment {
     }
 
     /**
-     * Returns the number of commit groups that the key-value store has recorded for each SQL database, by database id.
-     * A new database has 0.
+     * Returns, by SQL database id, how many commit groups (batches of SQL transactions) each database has applied,
+     * according to the system records in the key-value database {@code file}. A new SQL database has 0.
      */
     public static SortedMap<Long, Long> commitGroupCounts(Path file) {
         List<SystemRecord> records = StoreFile.records(file);
@@ -77,7 +78,8 @@ public final class ClusterReassignment {
     }
 
     /**
-     * Overwrites the recorded number of commit groups for the given SQL database ids. Other databases are not affected.
+     * Overwrites, in the key-value database {@code file}, the system records that count each SQL database's commit
+     * groups (batches of SQL transactions). The map's keys are database ids; other databases are not affected.
      */
     public static void setCommitGroupCounts(Path file, Map<Long, Long> rounds) throws IOException {
         if (rounds.isEmpty()) {

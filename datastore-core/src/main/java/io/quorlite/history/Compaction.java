@@ -9,25 +9,37 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the rows that compactions have superseded, in small slices between applied batches. Used only by the apply
- * thread.
+ * Physically deletes the history rows that MVCC compaction has made obsolete. This work, called a sweep, is done in
+ * short steps between batches of log entries. Used only by the apply thread.
  *
- * <p>A sweep has three phases. It collects superseded revisions from the index, a bounded number of keys at a time. It
- * deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free pages
- * to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the remaining
- * rows.
+ * <p>A sweep has three phases. It collects obsolete revisions from the key index, a bounded number of keys at a time.
+ * It deletes their rows in revision order, which empties whole pages instead of touching many. Then it returns free
+ * pages to the file system. Progress is not persisted: after a restart the sweep starts over and finds only the
+ * remaining rows.
  */
 final class Compaction {
-    /** The number of collected revisions at which a pass ends, to limit memory. A larger sweep takes several passes. */
+    /**
+     * The number of obsolete revisions to collect in memory before their rows are deleted. If there are more,
+     * collecting and deleting alternate.
+     */
     private static final int GATHERED_MAX = 200_000;
 
-    /** Visiting a key in the index costs about a twentieth as much as deleting a row. */
+    /**
+     * The number of keys that a compaction step may visit in the in-memory index for each row that it is allowed to
+     * delete. Both take about the same time.
+     */
     private static final int KEYS_PER_ROW = 20;
 
-    /** The cost of moving one page toward the start of the file, in row deletions. */
+    /**
+     * The number of row deletions that take about as long as releasing one free SQLite page by incremental vacuum.
+     * Converts a step's row limit into a page limit.
+     */
     private static final int ROWS_PER_PAGE = 16;
 
-    /** Free pages are kept for future rows, up to the page count divided by this number. */
+    /**
+     * After a compaction, up to 1/{@code FREE_SHARE} of the database's pages stay free for future rows instead of being
+     * returned to the file system.
+     */
     private static final int FREE_SHARE = 8;
 
     private static final int FREE_PAGES_MIN = 128;
@@ -61,16 +73,16 @@ final class Compaction {
         this.phase = Phase.IDLE;
     }
 
-    /** Returns whether a sweep is in progress or due. */
+    /** Returns whether a compaction still has rows to delete or free pages to release. */
     boolean isPending() {
         return phase != Phase.IDLE || writer.sweptRevision() < writer.compactRevision();
     }
 
     /**
-     * Runs one slice of the sweep, in its own transaction.
+     * Runs one short step of deleting compacted rows and releasing free pages, in its own SQLite transaction.
      *
      * @param rowsMax the maximum number of rows to delete, or the equivalent amount of other work
-     * @return whether the sweep is complete
+     * @return whether no such work remains
      */
     boolean slice(int rowsMax) {
         try {
@@ -122,8 +134,8 @@ final class Compaction {
     }
 
     /**
-     * Deletes the next run of consecutive superseded rows with one statement. One statement per row would cost three
-     * times as much.
+     * Deletes the next obsolete rows that are adjacent in the history table, with one range DELETE. One statement per
+     * row would cost three times as much.
      */
     private void deleteRun(int end) throws SQLException {
         long first = gathered[deleted];

@@ -1,7 +1,7 @@
 package io.quorlite.history;
 
 /**
- * Describes a consistent copy of a database, as read from the copy's own metadata.
+ * The metadata of a consistent copy of the key-value database file, such as a snapshot or backup.
  *
  * @param position the applied index and revisions that the copy contains
  * @param bytes the file size

@@ -11,11 +11,14 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Verifies the integrity of a copy of the store's database. Stateless. */
+/** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
 final class CopyVerifier {
     private CopyVerifier() {}
 
-    /** Reads a copy's position and size. It checks only the schema and the meta row. */
+    /**
+     * Reads the applied index, revisions and file size of a copy of the key-value database. Verifies only the schema
+     * and the {@code meta} table.
+     */
     static CopiedDatabase readMetadata(Path copy) throws IOException {
         try (Connection connection = DatabaseCopies.open(copy)) {
             Schema.check(connection);
@@ -30,7 +33,8 @@ final class CopyVerifier {
     }
 
     /**
-     * Verifies the checksum of every record in a copy, that no record is missing, and the b-trees.
+     * Verifies a copy of the key-value database: each row's checksum, that no row is missing, and SQLite's b-tree
+     * structure.
      *
      * @throws CorruptDatabaseException if a check fails
      */
@@ -45,7 +49,8 @@ final class CopyVerifier {
     }
 
     /**
-     * Verifies every record, the record count and the b-trees. The caller keeps the database from changing, or holds a read transaction.
+     * Verifies the key-value database on {@code connection}: each row's checksum, the row count and SQLite's b-tree
+     * structure. The caller must prevent writes or hold a read transaction.
      *
      * @throws CorruptDatabaseException if a check fails
      */

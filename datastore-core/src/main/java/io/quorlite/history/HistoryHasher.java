@@ -17,7 +17,8 @@ final class HistoryHasher {
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
 
     /**
-     * Decides whether a row is its key's newest version at or below the compacted revision. Called in revision order.
+     * A test of whether a history row is its key's newest version at or below the compacted revision, which compaction
+     * keeps. Called for rows in revision order.
      */
     interface Newest {
         boolean isNewest(HistoryRow row);
@@ -52,7 +53,7 @@ final class HistoryHasher {
     }
 
     private void add(HistoryRow row) {
-        row.withValue(); // verifies the value
+        row.withValue(); // called only to verify the value's checksum
         number.clear().putLong(row.checksum());
         crc.update(number.array());
     }

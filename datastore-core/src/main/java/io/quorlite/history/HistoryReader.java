@@ -12,17 +12,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one batch of the history for watchers that are catching up. Main and sub revisions have no gaps above the
- * compacted revision, so a missing row is detected unless it was the last of its main revision. Single use, not
- * thread-safe.
+ * Reads one batch of events from the history table, for watches that are catching up. Main and sub revisions have no
+ * gaps above the compacted revision, so a missing row is detected unless it was the last of its main revision. Single
+ * use, not thread-safe.
  *
  * <p>The compacted revision itself may have no rows: a restore skips to a revision that no transaction wrote, and
  * etcd's compaction can remove a tombstone there. If one transaction wrote a key twice, a compaction to that revision
- * keeps only the newest version. A watch that starts there receives only that version, as from etcd, whether or not the
- * sweep has run.
+ * keeps only the newest version. A watch that starts there receives only that version, as from etcd, even if the older
+ * row has not been physically deleted yet.
  */
 final class HistoryReader {
-    /** The number of scanned rows after which a batch ends, even if few of them matched. */
+    /**
+     * The number of scanned history rows after which a batch of events ends, even if few of the rows belong to watched
+     * keys.
+     */
     private static final int ROWS_MAX = 20_000;
 
     private final KeyIndex index;
@@ -36,7 +39,8 @@ final class HistoryReader {
     private final List<KeyEvent> events = new ArrayList<>();
 
     /**
-     * The packed revision of the last row read. Initially the end of the main revision before the first one to read.
+     * The packed (main and sub) revision of the last row read. Before the first row, the highest possible packed
+     * revision below the requested range.
      */
     private long last;
 
@@ -63,8 +67,8 @@ final class HistoryReader {
     }
 
     /**
-     * Reads the main revisions {@code from} to {@code to} inclusive, or as many as the limits allow. Both must be
-     * visible.
+     * Reads the events of the main revisions {@code from} to {@code to} inclusive, or as many as the batch limits
+     * allow. Both revisions must already be visible to readers.
      */
     HistoryBatch read(long from, long to) {
         long first = Math.max(from, 2); // an empty store is at revision 1, which has no rows
@@ -101,25 +105,26 @@ final class HistoryReader {
     }
 
     /**
-     * Returns whether {@code packed} directly follows the last row. The first row of a main revision is handled
-     * separately, because it is {@code last + 1} only if the previous main revision used all its sub revisions.
+     * Returns whether the row at the packed revision {@code packed} follows the last row read without a gap: it has the
+     * next sub revision or, if {@code newRevision}, is the first row of the next main revision.
      */
     private boolean isNext(long packed, boolean newRevision) {
         return newRevision ? packed == Revision.firstOf(Revision.mainOf(last) + 1) : packed == last + 1;
     }
 
     /**
-     * Returns whether all rows missing before {@code packed} belong to the compacted revision.
+     * Returns whether a gap before the row at {@code packed} is legitimate, because the read starts at the compacted
+     * revision and only rows of that revision are missing.
      *
-     * @throws MvccException if a later compaction has passed {@code from} since the read began
+     * @throws MvccException if {@code from} has been compacted since the read began
      */
     private boolean isGapInCompactedRevision(long packed, long from) {
         return requireNotCompacted(from) == from && packed <= Revision.firstOf(from + 1);
     }
 
     /**
-     * Returns whether {@code row} is in the compacted revision and is superseded there, whether or not the sweep has
-     * run yet.
+     * Returns whether compaction has made {@code row} obsolete, although it is not deleted yet: the row is in the
+     * compacted revision {@code from}, and the same transaction wrote its key again.
      */
     private boolean isSuperseded(HistoryRow row, long from) {
         return Revision.mainOf(row.packed()) == from

@@ -23,7 +23,8 @@ final class HistoryRow {
     private final long packed;
     private final KeyValue head;
     private final long checksum;
-    private final @Nullable ResultSet cursor; // null if head already includes the value
+    // the source of the value column; null if the field head already includes the value
+    private final @Nullable ResultSet cursor;
     private final Checksum verifier;
 
     private HistoryRow(long packed, KeyValue head, long checksum, @Nullable ResultSet cursor, Checksum verifier) {

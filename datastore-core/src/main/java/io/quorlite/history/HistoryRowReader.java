@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * statements close with the connection.
  */
 final class HistoryRowReader implements HistoryRows {
-    /** After this many bytes of values, a query leaves its remaining rows to be fetched one by one. */
+    /**
+     * The number of value bytes after which a multi-row query stops reading. The caller then fetches the remaining rows
+     * one by one.
+     */
     private static final long FETCH_BYTES_MAX = 1 << 20;
 
     /**
@@ -95,7 +98,7 @@ final class HistoryRowReader implements HistoryRows {
                 return i;
             }
         }
-        throw HistoryRow.failed(packed); // the b-tree returned a row that was not requested
+        throw HistoryRow.failed(packed); // corruption: SQLite returned a row that was not requested
     }
 
     private KeyValue row(ResultSet row, Bytes key, long packed, boolean withValue) throws SQLException {
@@ -126,7 +129,10 @@ final class HistoryRowReader implements HistoryRows {
         }
     }
 
-    /** The key and packed revision of a version, as found in the index. */
+    /**
+     * Identifies a history row to fetch: its key and its packed (main and sub) revision, as found in the in-memory key
+     * index.
+     */
     record Location(Bytes key, long packed) {}
 
     /** Receives rows in revision order. */

@@ -11,8 +11,9 @@ interface HistoryRows {
     @Nullable KeyValue row(Bytes key, long packed, boolean withValue);
 
     /**
-     * Fetches {@code wanted} into {@code found}, in the same order. An element is left null if the row does not exist
-     * or if the rows before it were large. {@code found} must have a length of at least {@link HistoryRowReader#FETCH_MAX}.
+     * Fetches the rows {@code wanted} into {@code found}, in the same order. An element is left null if its row does
+     * not exist, or if the query reached its byte limit first. {@code found} must have a length of at least
+     * {@link HistoryRowReader#FETCH_MAX}.
      */
     void rows(List<HistoryRowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
 

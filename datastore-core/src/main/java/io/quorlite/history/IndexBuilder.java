@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * until it is built, so chunks are filled in place. Single use, not thread-safe.
  */
 final class IndexBuilder {
-    /** The chunks in key order. None is empty, except the first one before any key is added. */
+    /**
+     * The chunks (sorted groups of adjacent keys) built so far, in key order. None is empty, except the first one
+     * before any key is added.
+     */
     private final List<MutableChunk> chunks = new ArrayList<>(List.of(new MutableChunk()));
 
     /** Adds a version and returns the metadata of the key's previous version, or null if the key did not exist. */
@@ -41,7 +44,8 @@ final class IndexBuilder {
             chunk.insert(at, key, history, packed);
             return;
         }
-        // As in KeyIndex: when appending at the end, split so that sequential keys produce full chunks.
+        // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
+        // added in ascending order produce full chunks.
         int half = number == chunks.size() - 1 && at == chunk.size ? chunk.size : chunk.size / 2;
         MutableChunk high = chunk.cut(half);
         chunks.add(number + 1, high);

@@ -18,7 +18,7 @@ import org.sqlite.SQLiteConnection;
 final class IndexLoader {
     private static final Logger log = LoggerFactory.getLogger(IndexLoader.class);
 
-    /** The share of the maximum heap from which loading may run out of memory. */
+    /** The fraction of the maximum heap that the key index may take before an out-of-memory warning is logged. */
     private static final double RISKY_HEAP_SHARE = 0.4;
 
     private final PositionRow meta;

@@ -11,16 +11,21 @@ import java.sql.Statement;
 
 /** Estimates the heap that the key index and the lease table take, for a JVM with compressed pointers. */
 public final class IndexSize {
-    /** A key's objects and its two references in a chunk, apart from its bytes and versions. */
+    /**
+     * The heap overhead per key in the key index: object headers, fields and references, excluding the key's bytes and
+     * its versions.
+     */
     private static final int KEY_BYTES = 104;
 
-    /** A packed revision in an array that grows by half. */
+    /**
+     * The heap bytes per version of a key: an 8-byte revision, plus the spare capacity of an array that grows by 50%.
+     */
     private static final int VERSION_BYTES = 12;
 
-    /** A lease in the lease table and in the leader's deadlines. */
+    /** The heap bytes per lease, for its entry in the lease table and its expiry deadline on the leader. */
     private static final int LEASE_BYTES = 300;
 
-    /** Two tree entries, and often a second copy of the key. */
+    /** The heap bytes per key that is attached to a lease: two tree entries, and often a second copy of the key. */
     private static final int ATTACHMENT_BYTES = 160;
 
     private IndexSize() {}
@@ -34,7 +39,10 @@ public final class IndexSize {
         return leases * LEASE_BYTES + attachedKeys * ATTACHMENT_BYTES;
     }
 
-    /** Returns the heap bytes that a member needs to open a database file or a backup. SQLite sorts the keys on disk. */
+    /**
+     * Estimates the heap bytes that a member needs for the key index and lease table of a database file or backup. The
+     * estimate itself needs little heap, because SQLite groups the keys on disk.
+     */
     public static long ofFile(Path file) throws IOException {
         try (Connection connection = DatabaseCopies.open(file);
                 Statement statement = connection.createStatement();

@@ -5,11 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of adjacent keys with their histories, in key order, and the number of live keys among them. Immutable except
- * for the histories; any other change creates a new chunk.
+ * A leaf of the {@link KeyIndex}: a sorted group of adjacent keys, each with its versions. Immutable except for the
+ * {@link KeyHistory} objects; any other change creates a new chunk.
  *
- * <p>{@code aliveSince} is the packed revision at which a key in this chunk was last created or deleted. At that
- * revision or any later one exactly {@code alive} keys exist, so a count need not check each key.
+ * <p>{@code alive} is the number of keys in the chunk that are not deleted. {@code aliveSince} is the packed revision
+ * at which a key in this chunk was last created or deleted. At that revision or any later one exactly {@code alive}
+ * keys exist, so a count need not check each key.
  */
 record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince) {
     static final int KEYS_MAX = 128;
@@ -61,7 +62,10 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
                 : new KeyChunk(moreKeys, moreHistories, alive, aliveSince);
     }
 
-    /** Returns a copy with the live count updated for a key that was recreated or deleted at {@code packed}. */
+    /**
+     * Returns a copy of this chunk with {@code alive} adjusted, after one of its keys was recreated ({@code lives} is
+     * true) or deleted at the packed revision {@code packed}.
+     */
     KeyChunk changed(boolean lives, long packed) {
         return new KeyChunk(keys, histories, alive + (lives ? 1 : -1), packed);
     }

@@ -74,7 +74,7 @@ final class KeyHistory {
         return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), version) : null;
     }
 
-    /** Returns the number of versions. Writer only. */
+    /** Returns the number of versions. Writer thread only. */
     int size() {
         return (int) versions[0];
     }
@@ -98,7 +98,7 @@ final class KeyHistory {
     boolean compact(long compacted, LongSink dropped) {
         long[] array = versions;
         int n = (int) array[0];
-        int kept = floorIndex(array, n, Revision.lastOf(compacted)); // the first entry that stays
+        int kept = floorIndex(array, n, Revision.lastOf(compacted)); // the index of the oldest version to keep
         if (kept == 0) {
             return true;
         }
@@ -146,7 +146,7 @@ final class KeyHistory {
         cachePosition = position;
     }
 
-    /** Receives packed revisions. */
+    /** A callback that receives the packed revision of each version that compaction drops. */
     @FunctionalInterface
     interface LongSink {
         void accept(long packed);

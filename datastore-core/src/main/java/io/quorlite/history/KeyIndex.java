@@ -11,12 +11,13 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-heap sorted map from each key to the packed revisions of its versions, like etcd's treeIndex. It supports one
- * writer thread and any number of concurrent readers.
+ * An in-heap sorted map from each key to the revisions of its versions, like etcd's treeIndex. A revision is stored
+ * packed: main and sub revision in one {@code long}. Supports one writer thread and any number of concurrent readers.
  *
- * <p>The map is a directory of {@link KeyChunk}s in key order. Adding, recreating or deleting a key replaces its chunk
- * in the directory. Splitting a full chunk or removing an empty one creates a new directory. Within one directory a
- * live key never moves to another chunk, so a reader that holds a directory sees each key once.
+ * <p>The map is an array, the directory, of {@link KeyChunk}s (groups of adjacent keys) in key order. Adding,
+ * recreating or deleting a key replaces its chunk in the directory. Splitting a full chunk or removing an empty one
+ * creates a new directory. Within one directory a live key never moves to another chunk, so a reader that holds a
+ * directory sees each key once.
  *
  * <p>The index may contain revisions that are not visible yet, and a compaction may remove versions that a slow reader
  * still needs. Readers therefore pass a limit, which is the last packed revision visible to them, and check afterwards
@@ -26,14 +27,18 @@ final class KeyIndex {
     private volatile AtomicReferenceArray<KeyChunk> directory;
 
     /**
-     * The key that the writer thread last looked up, cached with its history. An update compares, reads and writes the
-     * same key, and each search costs several CPU cache misses. Writer thread only.
+     * The key that the writer thread last looked up; {@code foundHistory} caches the result. A typical transaction
+     * compares, reads and writes the same key, and each search of the index costs several CPU cache misses. Writer
+     * thread only.
      */
     private @Nullable Bytes foundKey;
 
     private @Nullable KeyHistory foundHistory;
 
-    /** The estimated size, see {@link IndexSize}. Only the writer changes it. */
+    /**
+     * The heap bytes that this index takes, as estimated by {@link IndexSize}. Only the writer thread changes the
+     * value.
+     */
     private final AtomicLong heapBytes = new AtomicLong();
 
     /** Creates an index from chunks in key order: either a single empty chunk or any number of non-empty ones. */
@@ -64,7 +69,10 @@ final class KeyIndex {
         return IndexSize.of(chunk.size(), lengths, 0);
     }
 
-    /** Releases all entries. Called when another index replaces this one while references to this one remain. */
+    /**
+     * Removes all entries to free their memory. Called after a new index has replaced this one, because old readers may
+     * keep this object reachable.
+     */
     void clear() {
         foundKey = null;
         foundHistory = null;
@@ -106,7 +114,7 @@ final class KeyIndex {
             boolean tombstone,
             long createRevision,
             long version) {
-        // Filled before it goes into the map, so that no reader finds a history without versions.
+        // Add the first version before inserting the KeyHistory into the index, so that no reader finds an empty one.
         KeyHistory created = new KeyHistory();
         grow(IndexSize.of(1, key.length(), 0));
         created.append(packed, tombstone, createRevision, version);
@@ -145,7 +153,8 @@ final class KeyIndex {
             chunks.set(number, chunk.with(at, key, history, lives, packed));
             return;
         }
-        // When appending at the end, split so that sequential keys produce full chunks.
+        // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
+        // added in ascending order produce full chunks.
         int half = number == chunks.length() - 1 && at == chunk.size() ? chunk.size() : chunk.size() / 2;
         KeyChunk low = chunk.part(0, half);
         KeyChunk high = chunk.part(half, chunk.size());
@@ -196,7 +205,10 @@ final class KeyIndex {
         return history == null ? 0 : history.floor(limit);
     }
 
-    /** Returns the number of chunks, which determines the cost of counting all keys. */
+    /**
+     * Returns the number of {@link KeyChunk}s (groups of adjacent keys). The time to count all keys is proportional to
+     * this number.
+     */
     int chunkCount() {
         return directory.length();
     }
@@ -303,15 +315,16 @@ final class KeyIndex {
             stopped = chunk.size() == 0 ? stopped : chunk.keys()[chunk.size() - 1];
         }
         if (shrunk) {
-            // Replace the whole directory instead of single chunks, so that a search never meets an empty chunk.
+            // Publish a new array of chunks instead of replacing single elements, so that a concurrent search never
+            // meets an empty chunk.
             directory = replaced(chunks, first, kept);
         }
         return number == chunks.length() ? null : stopped;
     }
 
     /**
-     * Returns a directory in which {@code kept} replaces the same number of chunks, starting at {@code first}. Empty
-     * chunks are dropped, and neighbours that together fit in half a chunk are merged.
+     * Returns a copy of the array {@code chunks} in which {@code kept} replaces the same number of chunks, starting at
+     * index {@code first}. Empty chunks are dropped, and neighbours that together fit in half a chunk are merged.
      */
     private static AtomicReferenceArray<KeyChunk> replaced(
             AtomicReferenceArray<KeyChunk> chunks, int first, List<KeyChunk> kept) {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * miss, from a database connection. Not thread-safe.
  */
 final class KeyReads {
-    /** The maximum number of chunks (several hundred thousand keys) for a count on a thread that must not block. */
+    /**
+     * The largest key index, in {@link KeyChunk}s, on which a thread that must not block may count a key range.
+     * Corresponds to several hundred thousand keys.
+     */
     private static final int CHUNKS_AT_ONCE_MAX = 4_096;
 
     private final KeyIndex index;
@@ -109,7 +112,8 @@ final class KeyReads {
             @Nullable KeyValue[] fetched) {
         from.rows(wanted, true, fetched);
         for (int i = 0; i < wanted.size(); i++) {
-            KeyValue kv = fetched[i]; // null: requested twice, compacted, or after large rows
+            // null if the row was requested twice, is compacted, or exceeded the query's byte limit
+            KeyValue kv = fetched[i];
             if (kv != null) {
                 cache.putAfterMiss(histories.get(i), wanted.get(i).packed(), kv);
             }
@@ -207,7 +211,7 @@ final class KeyReads {
         }
     }
 
-    /** Checks after a read that its result is still valid. */
+    /** A check, run after each read, that a concurrent compaction has not removed the revision that was read. */
     @FunctionalInterface
     interface Guard {
         /** Throws if {@code revision} has been compacted. */

@@ -7,14 +7,21 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** Reads and writes the {@link PositionRow} row. Stateless. */
+/**
+ * Reads and writes the single row of the key-value database's {@code meta} table, which holds the applied index and the
+ * revisions; see {@link PositionRow}. Stateless.
+ */
 final class MetaTable {
     private static final String COLUMNS = "cluster_id, applied_index, applied_term, state_hash, revision,"
             + " compact_revision, swept_revision, records, record_sum, checksum";
 
     private MetaTable() {}
 
-    /** @throws CorruptDatabaseException if the row is missing or fails its checksum */
+    /**
+     * Reads and verifies the single row of the {@code meta} table.
+     *
+     * @throws CorruptDatabaseException if the row is missing or fails its checksum
+     */
     static PositionRow read(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT " + COLUMNS + " FROM meta WHERE id = 1")) {

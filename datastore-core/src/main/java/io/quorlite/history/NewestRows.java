@@ -8,8 +8,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * Queries each key's newest row in a database file that no store has open. SQLite sorts on disk, because building a key
- * index would compete for memory with the running store. Stateless.
+ * Counts the keys and hashes the history of a key-value database file that no store has open, such as a backup. Finds
+ * each key's newest row with SQL, which sorts on disk, because an in-memory key index would compete for heap with the
+ * running store. Stateless.
  */
 final class NewestRows {
     private static final String KEYS = "SELECT count(*) FROM (SELECT max(revision), create_revision AS created"
@@ -45,7 +46,10 @@ final class NewestRows {
         return new HistoryHash(hash, meta.revision(), compacted, meta.revision());
     }
 
-    /** Advances through the sorted newest revisions in step with the rows that it is asked about. */
+    /**
+     * Decides whether a history row is its key's newest by comparing it with the next result of a query for each key's
+     * newest revision. Both the query results and the tested rows must be in revision order.
+     */
     private static final class InOrder implements HistoryHasher.Newest {
         private final ResultSet newest;
         private long next;

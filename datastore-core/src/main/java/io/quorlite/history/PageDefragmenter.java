@@ -8,33 +8,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Defragments the database after compactions, in small slices between applied batches. Used only by the apply thread.
+ * Defragments the key-value database after compactions, in short steps between batches of log entries. Used only by the
+ * apply thread.
  *
  * <p>SQLite merges a page with its neighbours only when it is two thirds empty, and new rows are appended at the end of
- * the table, so nothing fills the gaps. This class deletes and reinserts runs of adjacent rows, which packs them
+ * the table, so nothing fills the gaps. This class deletes and reinserts groups of adjacent rows, which packs them
  * densely. It then returns all free pages to the file system, including those that {@link Compaction} keeps for future
- * rows. A slice never changes the table's content, so the work can stop after any slice and resume there later.
+ * rows. A step never changes the table's content, so the work can stop after any step and resume there later.
  */
 final class PageDefragmenter {
     /**
-     * The maximum number of rows per slice, so that a slice occupies the apply thread for only a millisecond or two.
+     * The maximum number of rows that one defragmentation step rewrites, so that a step occupies the apply thread for
+     * only a millisecond or two.
      */
     static final int ROWS_MAX = 400;
 
     private static final int BYTES_MAX = 64 << 10;
 
-    /** Rows with larger values have their own overflow pages and are not moved. */
+    /**
+     * The largest value, in bytes, whose row is moved by defragmentation. Larger values are stored in SQLite overflow
+     * pages of their own.
+     */
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
     /**
-     * The maximum number of runs to skip after a run that was already dense, because its neighbours are usually dense
-     * too.
+     * The maximum number of row groups to skip after rewriting one group of adjacent rows saved no page. The rows that
+     * follow are then usually dense already.
      */
     private static final int SKIPPED_RUNS_MAX = 8;
 
     private static final int FREED_PAGES_MAX = 16;
 
-    /** The approximate number of bytes that a slice writes. */
+    /** The approximate number of bytes that one defragmentation step writes. */
     static final long BYTES_WRITTEN = 2L * BYTES_MAX;
 
     private record Row(
@@ -67,7 +72,7 @@ final class PageDefragmenter {
     }
 
     /**
-     * Runs one slice, in its own transaction.
+     * Runs one short defragmentation step, in its own SQLite transaction.
      *
      * @param rows whether to repack rows, which needs space in the WAL; if false, only free pages are released
      * @return whether defragmentation is complete; the next call then starts from the beginning
@@ -132,8 +137,8 @@ final class PageDefragmenter {
     }
 
     /**
-     * Returns the next run of adjacent movable rows. It is empty if only large rows were found or the end of the table
-     * is reached.
+     * Returns the next group of adjacent history rows to rewrite. The list is empty if the rows examined were all too
+     * large to move, or at the end of the table.
      */
     private List<Row> nextRun() throws SQLException {
         List<Row> run = new ArrayList<>();

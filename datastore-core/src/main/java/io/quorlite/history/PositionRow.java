@@ -1,8 +1,8 @@
 package io.quorlite.history;
 
 /**
- * The single row that records the database's position in the log and the totals of its records. It is written once per
- * SQLite transaction, atomically with the changes that it describes.
+ * The single row of the key-value database's {@code meta} table: the applied log index, the revisions, and totals that
+ * detect lost rows. It is written once per SQLite transaction, atomically with the changes that it describes.
  *
  * @param appliedIndex the last log entry that the database contains, 0 for none
  * @param stateHash the state machine's running hash at that entry

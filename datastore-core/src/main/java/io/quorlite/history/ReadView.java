@@ -11,10 +11,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only view of the key space as it was published when the read began. Not thread-safe.
+ * A read-only view of the key space at the revision that was visible when the read began. Not thread-safe.
  *
- * <p>Consistency depends on this order: the reader fixes its position, then queries the index with that position as the
- * limit, and then reads rows with queries that start after the position was published and therefore find them all.
+ * <p>Consistency depends on this order: the reader takes the store's current revision, looks up keys in the in-memory
+ * index at that revision, and then fetches their rows. Its SQLite queries start after that revision became visible, and
+ * therefore find all those rows.
  *
  * <p>A concurrent compaction removes only index entries and rows that are not needed at or after the compacted
  * revision, and it publishes that revision before it removes any. A read is therefore valid if, after it finishes, the
@@ -26,9 +27,10 @@ final class ReadView implements KeySpace {
     private final KeyReads reads;
 
     /**
-     * Creates a view at {@code position}.
+     * Creates a view at the revision of {@code position}.
      *
-     * @param rows null to read only from memory
+     * @param published supplies the store's latest revisions, to detect a concurrent compaction
+     * @param rows the source of rows that are not cached; null to read only from memory
      */
     ReadView(
             StorePosition position,

@@ -2,7 +2,10 @@ package io.quorlite.history;
 
 import io.quorlite.sqlite.CorruptDatabaseException;
 
-/** Accumulates the count and checksum sum of scanned records, for comparison with the meta row. Not thread-safe. */
+/**
+ * Accumulates the number of scanned rows and the sum of their checksums. Comparing both with the totals in the
+ * database's {@code meta} table detects lost rows. Not thread-safe.
+ */
 final class RecordSum {
     private long records;
     private long sum;
@@ -25,9 +28,9 @@ final class RecordSum {
     }
 
     /**
-     * Compares the totals with the meta row.
+     * Compares the accumulated row count and checksum sum with the totals stored in {@code meta}.
      *
-     * @throws CorruptDatabaseException if records are missing or unexpected
+     * @throws CorruptDatabaseException if rows are missing or unexpected
      */
     void verify(PositionRow meta) {
         if (records != meta.records() || sum != meta.recordSum()) {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Names and finds the databases that a restore has replaced. They are kept unchanged next to the live database until
- * they are converted into backups. Each name ends with the first revision of the restored data that replaced it.
+ * Names and finds the old database files that an online restore has replaced. They are kept unchanged next to the live
+ * database until they are converted into backups. Each file name ends with the first revision after the restore.
  * Stateless.
  */
 public final class ReplacedDatabases {
@@ -31,14 +31,17 @@ public final class ReplacedDatabases {
     }
 
     /**
-     * Returns the directory of the SQL databases that belong to the replaced database {@code former}. The directory
-     * does not exist if the restore left the SQL databases in use.
+     * Returns the directory in which a restore kept the old SQL databases, next to the old key-value database
+     * {@code former}. The directory does not exist if the restore did not replace the SQL databases.
      */
     public static Path databasesOf(Path former) {
         return DatabaseFiles.sibling(former, "-sql");
     }
 
-    /** Deletes the replaced database {@code former} and its SQL databases. */
+    /**
+     * Deletes {@code former}, an old key-value database that a restore replaced, and the old SQL databases kept with
+     * it.
+     */
     public static void delete(Path former) throws IOException {
         deleteDirectory(databasesOf(former));
         Files.deleteIfExists(former);
@@ -55,22 +58,33 @@ public final class ReplacedDatabases {
         }
     }
 
-    /** Returns the path of the backup that is made from the database that the restore at {@code revision} replaced. */
+    /**
+     * Returns the path of {@code before-REVISION.db} next to the live database {@code file}: the backup of the data
+     * that a restore replaced.
+     *
+     * @param revision the first revision after that restore
+     */
     public static Path backupOf(Path file, long revision) {
         return file.resolveSibling("before-" + revision + ".db");
     }
 
-    /** Returns the replaced versions of the database {@code file}, oldest first. */
+    /** Returns the old copies of the live database {@code file} that restores have set aside, oldest first. */
     public static List<Path> of(Path file) throws IOException {
         return matching(file, Pattern.compile(Pattern.quote(file.getFileName() + BEFORE) + "(\\d{1,18})"));
     }
 
-    /** Returns the backups that were made from replaced versions of the database {@code file}, oldest first. */
+    /**
+     * Returns the {@code before-REVISION.db} files next to the live database {@code file}, oldest first. Each is a
+     * backup of the data that a restore replaced.
+     */
     public static List<Path> backups(Path file) throws IOException {
         return matching(file, BACKUP);
     }
 
-    /** Returns the first revision of the restored data that replaced {@code former}. */
+    /**
+     * Returns the first revision after the restore that replaced the old database {@code former}, parsed from its file
+     * name.
+     */
     public static long revisionAfter(Path former) {
         String name = String.valueOf(former.getFileName());
         return Long.parseLong(name.substring(name.lastIndexOf('-') + 1));

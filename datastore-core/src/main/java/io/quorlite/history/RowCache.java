@@ -32,13 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class RowCache {
     static final int SLAB_BYTES = 1 << 20;
 
-    /** Larger values are not cached, because they would evict too many other rows. */
+    /** The largest value that is cached, in bytes. A larger value would evict too many other rows. */
     static final int VALUE_BYTES_MAX = 64 << 10;
 
-    /** The number of slabs that are allocated regardless of the miss rate. */
+    /** The number of slabs (1 MiB arrays) up to which the cache grows even without cache misses. */
     private static final int INITIAL_SLABS = 4;
 
-    /** The ring grows by a slab if the rows added after cache misses exceed the slab size divided by this number. */
+    /**
+     * Controls cache growth: when the newest slab (1 MiB array) is full, another is allocated if more than
+     * 1/{@code FETCHED_SHARE} of it was filled after cache misses.
+     */
     private static final int FETCHED_SHARE = 16;
 
     /** The maximum number of a key's cached versions that a lookup checks. */
@@ -105,8 +108,8 @@ final class RowCache {
     }
 
     /**
-     * Returns the position for a record of {@code bytes} bytes. If the newest slab is full, it allocates another slab
-     * or evicts and reuses the oldest.
+     * Returns the position in the ring buffer at which to write a record of {@code bytes} bytes. If the newest slab (1
+     * MiB array) is full, allocates another or evicts and reuses the oldest.
      */
     private long allocate(int bytes) {
         if (offset(end) + bytes <= SLAB_BYTES && offset(end) != 0) {
@@ -182,7 +185,10 @@ final class RowCache {
         byte[] value = {};
         int length;
 
-        /** Copies a record. The slab may be overwritten concurrently, so the length is checked before use. */
+        /**
+         * Copies the cached row at offset {@code at} of {@code slab} into this buffer. Returns false if the stored
+         * value length is invalid, which can happen if another thread is overwriting the slab.
+         */
         private boolean take(byte[] slab, int at, boolean withValue) {
             createRevision = (long) LONG.get(slab, at + CREATE);
             version = (long) LONG.get(slab, at + VERSION);

@@ -17,16 +17,19 @@ import java.sql.Statement;
 final class Schema implements Tables<HistoryRowReader> {
     static final Schema TABLES = new Schema();
 
-    /** "QLDB" */
+    /**
+     * The value of SQLite's {@code PRAGMA application_id} that identifies a Quorlite key-value database: "QLDB" in
+     * ASCII.
+     */
     static final int APPLICATION_ID = 0x514c4442;
 
     /** The current schema version. Version 2 added the table of system records. */
     static final int VERSION = 2;
 
     /**
-     * The schema version that marks a version 2 database whose data must be replaced by a staged backup when it is next
-     * opened. A binary that cannot do this rejects the database, instead of continuing with other data than the other
-     * members.
+     * A special schema version that marks a version 2 database with a pending restore: when the database is next
+     * opened, its data must be replaced by the backup staged in it. An older binary rejects this version, and so cannot
+     * keep serving the old data while the other members serve the restored data.
      */
     static final int LOADING = 3;
 

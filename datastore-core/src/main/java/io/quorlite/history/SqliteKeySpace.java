@@ -156,8 +156,8 @@ final class SqliteKeySpace implements KeySpace {
 
     /**
      * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
-     * {@code main} must be above the revision that was compacted when the open or last batch began. A compaction within
-     * that batch does not matter, because its rows are deleted later.
+     * {@code main} must be above the revision that was compacted when the current (or last) batch of log entries began.
+     * A compaction in that same batch is harmless, because it deletes rows only later.
      */
     @Nullable KeyValue previous(Bytes key, long main) {
         return reads.get(key, main - 1);

@@ -13,9 +13,9 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stages a backup that is being restored into the running cluster. It uses two tables that exist only during the
- * restore, so older binaries need not know them. Used only by the apply thread; changes are part of the open
- * transaction.
+ * Stores the chunks of a backup during an online restore, until all chunks have arrived through the Raft log. Uses two
+ * tables of the key-value database that exist only during the restore, so older binaries need not know them. Used only
+ * by the apply thread; changes are part of the open transaction.
  */
 final class SqliteStaging {
     private static final String CREATE_STAGING = """
@@ -34,7 +34,9 @@ final class SqliteStaging {
           data     BLOB    NOT NULL
         ) STRICT""";
 
-    /** Receives the chunks of a staged backup, in order. */
+    /**
+     * A callback that receives, in order, the chunks of the backup that an online restore has stored in the database.
+     */
     interface ChunkConsumer {
         void next(byte[] piece) throws SQLException;
     }
@@ -47,7 +49,10 @@ final class SqliteStaging {
         reportStagedBytes(read(writer.connection()));
     }
 
-    /** Returns the state of the staged backup, or null if there is none. */
+    /**
+     * Returns the id, size and progress of the backup that an online restore is storing in this database, or null if no
+     * restore is in progress.
+     */
     static @Nullable Staging read(Connection connection) throws SQLException {
         if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'staging'") == 0) {
             return null;
@@ -69,7 +74,7 @@ final class SqliteStaging {
     }
 
     /**
-     * Passes the staged chunks to {@code pieces}, in order.
+     * Passes the backup chunks that an online restore has stored in this database to {@code pieces}, in order.
      *
      * @throws CorruptDatabaseException if their total size or hash does not match {@code staging}
      */
@@ -134,8 +139,8 @@ final class SqliteStaging {
     }
 
     /**
-     * Marks the staged backup for loading. The new schema version keeps binaries that would not load it from opening
-     * the database.
+     * Records that the fully staged backup must replace the database's data when the database is next opened. Also sets
+     * the schema version to {@link Schema#LOADING}, which older binaries that cannot do this refuse to open.
      */
     void markForLoading(Staging decided) {
         save(decided);
@@ -148,20 +153,23 @@ final class SqliteStaging {
         writer.shrunk();
     }
 
-    /** Drops the staging tables if they exist. */
+    /** Drops the two tables that hold the backup during an online restore, if they exist. */
     static void dropTables(Statement statement) throws SQLException {
         statement.executeUpdate("DROP TABLE IF EXISTS staging");
         statement.executeUpdate("DROP TABLE IF EXISTS staged_piece");
     }
 
-    /** Returns the bytes staged since the last call. */
+    /** Returns the bytes of backup chunks that were stored since the last call. */
     long takeWrittenBytes() {
         long bytes = writtenBytes;
         writtenBytes = 0;
         return bytes;
     }
 
-    /** Excludes the staged bytes from the in-use size, so that a staged backup does not cause writes to be rejected. */
+    /**
+     * Reports the bytes of the backup stored for an online restore to the {@link Writer}, which excludes them from the
+     * in-use database size. Otherwise a restore could exceed the quota and cause client writes to be rejected.
+     */
     private void reportStagedBytes(@Nullable Staging staging) {
         writer.stagedBytes(staging == null ? 0 : staging.staged());
     }

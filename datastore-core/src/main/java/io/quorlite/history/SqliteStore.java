@@ -83,10 +83,16 @@ public final class SqliteStore implements Store {
 
     private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
 
-    /** The fixed cost of a transaction: it always rewrites the meta page and the last page of the history. */
+    /**
+     * The bytes that every SQLite transaction writes regardless of its changes: the page of the {@code meta} table and
+     * the last page of the history table.
+     */
     private static final long TRANSACTION_BYTES = 2L * DatabasePages.BYTES;
 
-    /** The size of the row cache: enough for a control plane's working set, and a small share of any heap. */
+    /**
+     * The size of the {@link RowCache}: 32 MiB, enough for a Kubernetes control plane's working set, but at most 1/16
+     * of the heap.
+     */
     private static final long ROW_CACHE_BYTES =
             Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -103,18 +109,21 @@ public final class SqliteStore implements Store {
     private final PageDefragmenter packing;
     private final Checkpointer checkpointer;
 
-    // Loaded at startup, handed out once and then released.
+    // Read from the database at startup. restoreLeases and takeRecords return these once and then clear them.
     private List<Lease> loadedLeases;
     private SortedMap<Bytes, Long> loadedAttachments;
     private List<SystemRecord> loadedRecords;
 
     /**
-     * The state that is visible to readers. A crash loses the part that is not yet saved and synced; replaying the Raft
-     * log restores it.
+     * The revisions and rows that readers currently see. They may include changes that are not yet committed in SQLite
+     * or synced; after a crash, replaying the Raft log restores those.
      */
     private volatile Published published;
 
-    /** The index of the last entry that is committed in SQLite. It never runs ahead of {@link #published}. */
+    /**
+     * The index of the last Raft log entry whose changes are committed in SQLite. Never above the applied index that
+     * readers see in {@link #published}.
+     */
     private volatile long savedIndex;
 
     private long unsavedBatches; // apply thread only
@@ -328,7 +337,8 @@ public final class SqliteStore implements Store {
     }
 
     /**
-     * Updates the saved index and notifies the checkpointer, after everything published has been committed in SQLite.
+     * Advances {@link #savedIndex} and reports the written bytes to the WAL checkpointer. Call it after all changes
+     * that readers can see have been committed in SQLite.
      */
     private void saved() {
         long index = published.position.appliedIndex();
@@ -392,7 +402,8 @@ public final class SqliteStore implements Store {
     @Override
     public <T> T read(Function<KeySpace, T> evaluation) {
         while (true) {
-            Published seen = published; // must be read first; see ReadView
+            // read this before any row, so that the queries find all rows of that revision (see ReadView)
+            Published seen = published;
             try {
                 return database.readers()
                         .read(rows -> evaluation.apply(
@@ -539,7 +550,7 @@ public final class SqliteStore implements Store {
     // ---- files that are not open
 
     /**
-     * Reads the position of the store in {@code file} without modifying the file.
+     * Reads the applied index and revisions of the store in {@code file} without modifying the file.
      *
      * @return null if there is no store, or if it cannot be read without modifying it
      */
@@ -562,7 +573,9 @@ public final class SqliteStore implements Store {
         return verified;
     }
 
-    /** Saves pending batches and closes the database. Call it after the last batch and the last read. */
+    /**
+     * Commits all pending changes in SQLite and closes the database. Call it after the last write and the last read.
+     */
     @Override
     public void close() {
         try {

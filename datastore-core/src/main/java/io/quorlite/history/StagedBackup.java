@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a database's data with the backup that was staged in it through the log. The database holds all the input,
- * so the operation can be repeated after a crash at any point, and by a member that received the database as a
- * snapshot. The result is deterministic. Stateless.
+ * Completes an online restore: replaces a key-value database with the backup whose chunks were replicated through the
+ * Raft log and stored (staged) in that same database. The database holds all the input, so the operation can be
+ * repeated after a crash at any point, and by a member that received the database as a snapshot. The result is
+ * deterministic. Stateless.
  */
 final class StagedBackup {
     private static final Logger log = LoggerFactory.getLogger(StagedBackup.class);
@@ -31,7 +32,7 @@ final class StagedBackup {
     private StagedBackup() {}
 
     /**
-     * Replaces the database {@code file} with its staged backup.
+     * Replaces the key-value database {@code file} with the backup that an online restore has stored in it.
      *
      * @param file must be closed and have no WAL; its SQL databases must be closed too
      */
@@ -63,9 +64,10 @@ final class StagedBackup {
     }
 
     /**
-     * Checks that the database file has the latest staging state. The newest transactions could still be in the WAL if
-     * another process blocked the checkpoint. The restored database would then get too low an applied index, and
-     * entries from before the restore would be applied to it.
+     * Checks that the main database file, read without its WAL, contains the final state {@code staging} of the online
+     * restore. The newest transactions could still be in the WAL if another process blocked the checkpoint. The
+     * restored database would then get too low an applied index, and entries from before the restore would be applied
+     * to it.
      */
     private static void requireNewest(Connection connection, Staging staging) throws SQLException {
         if (!staging.equals(SqliteStaging.read(connection))) {
@@ -90,8 +92,8 @@ final class StagedBackup {
     }
 
     /**
-     * Preserves the SQL databases in the directory {@code former}, with their WALs so that no committed data is
-     * missing.
+     * Preserves the SQL databases that a restore is about to replace, by linking or copying them from {@code databases}
+     * into the directory {@code former}. Includes their WALs, so that no committed data is missing.
      */
     private static void keepDatabases(Path databases, Path former) throws IOException {
         ReplacedDatabases.deleteDirectory(former); // left by an interrupted attempt

@@ -52,17 +52,17 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         void install(Path copy, Path file) throws IOException;
 
         /**
-         * Reads the position of the store in {@code file} without modifying the file. Other parts of the file may be
-         * corrupt.
+         * Reads the applied index and revisions of the store in {@code file} without modifying the file. Works even if
+         * other parts of the file are corrupt.
          *
-         * @return null if the position cannot be read
+         * @return null if they cannot be read
          */
         default @Nullable StorePosition position(Path file) throws IOException {
             return null;
         }
 
         /**
-         * Returns the SQL databases that are appended to the store in the file {@code copy}.
+         * Locates the SQL databases that follow the key-value database in the snapshot file {@code copy}.
          *
          * @throws io.quorlite.bundle.CorruptBundleException if they are not the databases that the store's system
          *     records list
@@ -71,13 +71,13 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
             return new Bundle(0, List.of());
         }
 
-        /** Returns the system records in {@code copy}, sorted by name. */
+        /** Returns the system records (cluster metadata) in the snapshot file {@code copy}, sorted by name. */
         default List<SystemRecord> records(Path copy) throws IOException {
             return List.of();
         }
 
         /**
-         * Verifies {@code copy} as {@link #install} does.
+         * Verifies the checksums and structure of the snapshot file {@code copy}, without installing it.
          *
          * @throws io.quorlite.sqlite.CorruptDatabaseException if the copy is corrupt
          */
@@ -93,30 +93,40 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     /** Returns the system records that were loaded at startup, sorted by name. Call it once, before the first batch. */
     List<SystemRecord> takeRecords();
 
-    /** Begins a batch. */
+    /**
+     * Begins a batch: the changes of one or more log entries, which {@link #commit} makes visible to readers
+     * atomically.
+     */
     void begin();
 
-    /** Returns the apply thread's key space. Changes to it are part of the open batch. */
+    /**
+     * Returns the writable key space, for the apply thread only. Changes must be made between {@link #begin} and
+     * {@link #commit}.
+     */
     KeySpace keySpace();
 
-    /** Sets the cluster id as part of the open batch. */
+    /** Sets the cluster id. Must be called between {@link #begin} and {@link #commit}. */
     void clusterId(long id);
 
     /**
      * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
-     * {@code main} must belong to the open or the last batch. The version is found even if that batch also compacted
-     * past {@code main}.
+     * {@code main} must have been written since the last call of {@link #begin}. The version is found even if a
+     * compaction since that call has passed {@code main}.
      */
     @Nullable KeyValue previous(Bytes key, long main);
 
-    /** Atomically commits the batch together with its log position, and makes it visible. */
+    /**
+     * Atomically commits the changes since {@link #begin}, together with the index and term of the last applied log
+     * entry, and makes them visible to readers.
+     */
     default void commit(long appliedIndex, long appliedTerm, long stateHash) {
         commit(appliedIndex, appliedTerm, stateHash, () -> {});
     }
 
     /**
-     * Commits the batch. The store may defer the write and combine it with later batches in one transaction. Until
-     * {@link #save}, a crash loses the batch, and it must be replayed from the Raft log.
+     * Commits the batch of changes since {@link #begin}. The store may defer the disk write and combine it with later
+     * batches in one SQLite transaction. Until {@link #save}, a crash loses the batch, and it must be replayed from the
+     * Raft log.
      *
      * @param beforeVisible runs after the commit and before readers can see the batch; used to queue the batch's watch
      *     events
@@ -133,12 +143,18 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         return 0;
     }
 
-    /** Returns whether any committed batch is waiting for {@link #save}. Any thread may call it. */
+    /**
+     * Returns whether changes are visible to readers but not yet written to the database file by {@link #save}. Any
+     * thread may call it.
+     */
     default boolean isUnsaved() {
         return false;
     }
 
-    /** Writes all committed batches, so that they survive a process crash. Call it between batches. */
+    /**
+     * Writes all changes that {@link #commit} has deferred, so that they survive a process crash. Do not call it
+     * between {@link #begin} and {@link #commit}.
+     */
     default void save() {}
 
     /** Returns whether a compaction still has rows to delete or pages to release. */
@@ -153,7 +169,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     boolean compactSlice(int rowsMax);
 
     /**
-     * Runs one slice of defragmentation, in a separate transaction. Call it between batches.
+     * Runs one short step of defragmentation, in a separate transaction. Do not call it between {@link #begin} and
+     * {@link #commit}.
      *
      * @param rows whether rows may be moved, which temporarily needs extra disk space
      * @return whether defragmentation is complete; the next call then starts from the beginning
@@ -163,9 +180,10 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
-     * Releases the disk space of the WAL. Call it between batches, ideally right after {@link #persist}.
+     * Truncates SQLite's WAL to release its disk space, ideally right after {@link #persist}. Do not call it between
+     * {@link #begin} and {@link #commit}.
      *
-     * @return false if an active reader prevented it
+     * @return false if an active reader prevented the truncation
      */
     default boolean releaseWal() {
         return true;
@@ -177,12 +195,12 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
-     * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Call it
-     * between batches.
+     * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Do not
+     * call it between {@link #begin} and {@link #commit}.
      */
     default void minimizeDiskUse(boolean little) {}
 
-    /** Returns the position of the last committed and visible batch. */
+    /** Returns the revisions and the applied log index that readers currently see. */
     StorePosition position();
 
     /**
@@ -240,8 +258,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     HistoryHash hash(long revision);
 
     /**
-     * Verifies a slice of the history, starting at the packed revision {@code from}, and throws if a row is corrupt.
-     * Any thread may call it.
+     * Verifies the checksums of a limited number of history rows, starting at the packed revision {@code from}, and
+     * throws if a row is corrupt. Any thread may call it.
      *
      * @param rowsMax the number of rows after which to stop
      * @param bytesMax the key and value bytes after which to stop
@@ -252,7 +270,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
-     * Verifies all saved records and that none is missing, while writes continue. Takes time in proportion to the database's size.
+     * Verifies the checksum of every row in the database file, and that no row is missing, while writes continue. Takes
+     * time in proportion to the database's size.
      *
      * @throws io.quorlite.sqlite.CorruptDatabaseException if a check fails
      */
@@ -267,15 +286,15 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     DatabaseSize size();
 
     /**
-     * Syncs all saved batches to disk.
+     * Syncs to disk all changes that have been written to the database file; see {@link #save}.
      *
      * @return the applied index that now survives a power loss
      */
     long persist() throws IOException;
 
     /**
-     * Writes a consistent, synced copy of the saved batches to {@code target}, which must not exist. Writes continue
-     * meanwhile.
+     * Writes a consistent, synced copy of the database to {@code target}, which must not exist. Changes that still wait
+     * for {@link #save} are not included. Writes continue meanwhile.
      */
     CopiedDatabase copyTo(Path target) throws IOException;
 

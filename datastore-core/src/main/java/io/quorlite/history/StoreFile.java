@@ -26,7 +26,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Inspects store files that no member has open, and converts them to and from backups. Stateless. */
+/**
+ * Inspects store files (SQLite databases of the key-value store) that no member has open, and converts them to and from
+ * backups. Stateless.
+ */
 public final class StoreFile {
     /** The schema version of the files that this binary creates. */
     public static final long SCHEMA = Schema.VERSION;
@@ -84,8 +87,8 @@ public final class StoreFile {
     }
 
     /**
-     * Rolls back the transaction that an interrupted {@link #toBackup} left in {@code copy}. Until then the file cannot
-     * be read.
+     * Rolls back the SQLite transaction that an interrupted {@link #toBackup} left in the database file {@code copy}.
+     * The file cannot be read before this rollback.
      */
     public static void rollBackInterrupted(Path copy) {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
@@ -96,8 +99,9 @@ public final class StoreFile {
     }
 
     /**
-     * Records that authentication is off, if it was never configured. A backup without any such record leaves a cluster's users in place,
-     * so it could not undo a restore that turned authentication on.
+     * Adds the system record "authentication disabled" to the database file {@code copy} if authentication was never
+     * configured. Used for the safety backup of the data that a restore replaces: without that record, restoring the
+     * safety backup would not disable authentication again.
      */
     public static void recordAuthState(Path copy) {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
@@ -109,7 +113,10 @@ public final class StoreFile {
         }
     }
 
-    /** Removes any staged backup and its load marker, so that the database opens with its current data. */
+    /**
+     * Removes the data of any unfinished online restore, so that the database opens with its current content instead of
+     * completing that restore.
+     */
     private static void dropStaged(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             SqliteStaging.dropTables(statement);
@@ -209,8 +216,8 @@ public final class StoreFile {
     }
 
     /**
-     * Drops the backup's metadata table and writes the new meta row. Leases restart with their full TTL, because
-     * clients had no chance to renew them.
+     * Prepares a backup file for use as a live database: drops its backup metadata table and sets the cluster id, log
+     * position and revision. Leases restart with their full TTL, because clients had no chance to renew them.
      */
     private static void begin(
             Connection connection, long clusterId, long appliedIndex, long appliedTerm, long stateHash, long revision)
@@ -280,7 +287,7 @@ public final class StoreFile {
         return StoppedDatabase.read(file, connection -> SqliteRecords.load(connection, new RecordSum()));
     }
 
-    /** Returns the position of a store file that is not open. */
+    /** Returns the applied index and revisions of a key-value database file that is not open. */
     public static StorePosition position(Path file) throws IOException {
         return CopyVerifier.readMetadata(file).position();
     }

@@ -34,8 +34,8 @@ public final class StoreFileWriter implements AutoCloseable {
     private final TreeSet<Long> leases = new TreeSet<>();
 
     /**
-     * The keys whose newest version is attached to a lease that does not exist, each with that version's packed
-     * revision.
+     * The keys imported so far whose newest version is attached to a lease that does not exist. Maps each key to that
+     * version's packed revision.
      */
     private final SortedMap<Bytes, Long> orphanedKeys = new TreeMap<>();
 
@@ -110,7 +110,7 @@ public final class StoreFileWriter implements AutoCloseable {
     }
 
     /**
-     * Writes the meta row after all data has been added.
+     * Writes the revisions and row totals to the {@code meta} table, after all data has been added.
      *
      * @param compactRevision -1 if there was no compaction
      * @return the hash of the history, which equals {@link SqliteStore#hash} unless the data includes superseded rows
@@ -129,7 +129,10 @@ public final class StoreFileWriter implements AutoCloseable {
         }
     }
 
-    /** Detaches keys from leases that do not exist. Such keys never expire, as was the case in the source store. */
+    /**
+     * Detaches imported keys from leases that do not exist. Such keys never expire, just as in the store from which
+     * they were imported.
+     */
     private void detachOrphanedKeys() throws SQLException {
         HistoryRowReader rows = new HistoryRowReader(connection);
         try (PreparedStatement update =

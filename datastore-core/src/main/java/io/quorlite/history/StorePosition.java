@@ -1,7 +1,7 @@
 package io.quorlite.history;
 
 /**
- * A consistent reading of a store's revisions and log position.
+ * The key-value store's revisions and last applied Raft log entry, all as of the same moment.
  *
  * @param revision the newest complete main revision; 1 for an empty store
  * @param compactRevision the compacted revision, -1 if there was no compaction

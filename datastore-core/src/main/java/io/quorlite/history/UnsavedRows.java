@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of committed batches whose SQLite transaction is still open, and which read connections therefore cannot see
- * yet. The writer adds rows in revision order; readers use a {@link View}.
+ * An in-memory copy of the history rows that clients may already read but that SQLite has not committed yet, so that
+ * read connections cannot see them. The apply thread adds rows in revision order; readers use a {@link View}.
  */
 final class UnsavedRows {
     private static final int INITIAL_ROWS = 32;
@@ -26,8 +26,8 @@ final class UnsavedRows {
     }
 
     /**
-     * Forgets the rows after SQLite has committed them. Existing views keep their arrays, because their queries may
-     * have started before the commit.
+     * Forgets all rows after SQLite has committed them. Allocates new arrays, because a reader whose query started
+     * before the commit still needs the old ones through its {@link View}.
      */
     void clear() {
         if (count > 0) {
@@ -44,7 +44,7 @@ final class UnsavedRows {
         return count == 0 ? View.EMPTY : new View(revisions, rows, count);
     }
 
-    /** An immutable view of the rows that were unsaved at one moment. */
+    /** An immutable view of the history rows that, at one moment, were applied but not yet committed in SQLite. */
     static final class View {
         static final View EMPTY = new View(new long[0], new KeyValue[0], 0);
 
@@ -59,8 +59,8 @@ final class UnsavedRows {
         }
 
         /**
-         * Combines these rows with those in the database. The queries of {@code stored} must start after this view was
-         * published.
+         * Returns a row source that combines this view's in-memory rows with the rows that {@code stored} reads from
+         * SQLite. The queries of {@code stored} must start after this view was published.
          */
         HistoryRows over(HistoryRowReader stored) {
             return count == 0 ? stored : new VisibleRows(this, stored);
@@ -76,7 +76,10 @@ final class UnsavedRows {
             return at < 0 ? null : rows[at];
         }
 
-        /** Visits the unsaved rows from {@code from} to {@code to}, like {@link HistoryRows#history}. */
+        /**
+         * Visits this view's rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns
+         * false.
+         */
         void history(long from, long to, HistoryRowReader.HistoryVisitor visitor, Checksum checksum) {
             int found = Arrays.binarySearch(revisions, 0, count, from);
             for (int i = found < 0 ? -found - 1 : found; i < count && revisions[i] <= to; i++) {

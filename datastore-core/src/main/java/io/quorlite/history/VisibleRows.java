@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows in the database, followed by the rows that are not yet saved. A row that is saved during the read is
- * identical in both places. Not thread-safe.
+ * All history rows that a reader may see: those in SQLite, followed by the newer {@link UnsavedRows} that are still
+ * only in memory. A row that SQLite commits during the read is identical in both places. Not thread-safe.
  */
 final class VisibleRows implements HistoryRows {
     private final UnsavedRows.View unsaved;

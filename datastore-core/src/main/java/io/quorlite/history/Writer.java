@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Manages the SQLite write transaction and the meta row that is saved with it. Used only by the apply thread, except
- * for {@link #size} and {@link #isUnsaved}.
+ * Manages the key-value store's SQLite write transaction, and the applied index and revisions that are saved with it in
+ * the {@code meta} table. Used only by the apply thread, except for {@link #size} and {@link #isUnsaved}.
  *
- * <p>A transaction holds one batch or several small ones. Combining them reduces write amplification: every commit
- * rewrites the last history page, the meta page and often more, which is ten times the new data for a single small
- * write.
+ * <p>A transaction holds one batch of applied log entries or several small ones. Combining them reduces write
+ * amplification: every commit rewrites the last history page, the meta page and often more, which is ten times the new
+ * data for a single small write.
  *
  * <p>A failed batch stays open, so all later writes are rejected, because it is unknown what reached the disk. Earlier
  * batches in the same transaction are lost with it; the Raft log still has them all.
  */
 final class Writer {
     /**
-     * The size at which a transaction is committed. A larger transaction would need more memory and take longer to
-     * commit.
+     * The estimated size, in bytes, at which the open SQLite transaction is committed instead of collecting more log
+     * entries. A larger transaction would need more memory and take longer to commit.
      */
     private static final long TRANSACTION_BYTES = 256 << 10;
 
@@ -95,7 +95,7 @@ final class Writer {
     }
 
     /**
-     * Opens a batch, and a transaction if none is open.
+     * Opens a batch of changes, and begins an SQLite transaction unless an earlier batch left one open.
      *
      * @throws StorageException if the transaction cannot begin, or if an earlier commit on any thread failed
      */
@@ -142,7 +142,8 @@ final class Writer {
     }
 
     /**
-     * Commits the finished batches. Call it between batches; it does nothing after a failed batch.
+     * Commits the SQLite transaction that earlier batches of changes left open. Does nothing while a batch is open or
+     * after one has failed.
      *
      * @return whether there was anything to commit
      */
@@ -160,7 +161,7 @@ final class Writer {
         open = true;
     }
 
-    /** Writes the meta row and commits the transaction. */
+    /** Writes the applied index and revisions to the {@code meta} table, and commits the SQLite transaction. */
     void commit() {
         requireOpen();
         try {
@@ -183,8 +184,9 @@ final class Writer {
     }
 
     /**
-     * Rolls back a transaction that turned out to be unnecessary. It must consist of one batch that had no error and
-     * did not change the meta values.
+     * Rolls back an SQLite transaction that turned out to be unnecessary, such as a defragmentation step that saved no
+     * space. The transaction must hold a single batch, without errors and without changes to the values of the
+     * {@code meta} table.
      */
     void rollback() {
         requireOpen();
@@ -252,7 +254,10 @@ final class Writer {
         sweptRevision = main;
     }
 
-    /** Accounts for an inserted record of about {@code bytes} bytes. */
+    /**
+     * Adds an inserted row of about {@code bytes} bytes to the row count, the checksum sum and the estimated
+     * transaction size.
+     */
     void added(long recordChecksum, int bytes) {
         records++;
         wrote(RECORD_BYTES + bytes);
@@ -264,28 +269,32 @@ final class Writer {
         transactionBytes += bytes;
     }
 
-    /** Accounts for a deleted record. */
+    /** Subtracts a deleted row from the row count and the checksum sum. */
     void removed(long recordChecksum) {
         records--;
         recordSum -= recordChecksum;
     }
 
     /**
-     * Implements {@link Store#contentHash}. The hash is deliberately linear: a wrong row shifts it by a constant, so
-     * repeated comparisons do not increase the chance of a false match.
+     * Returns a hash of the stored content for comparison between members, or 0 while a compaction still has rows to
+     * delete. The hash is deliberately linear: a wrong row changes it by the same amount at every revision, so
+     * comparing more often adds no further chances of an accidental match.
      */
     long contentHash() {
         return sweptRevision < compactRevision ? 0 : 31 * (31 * recordSum + records) + revision;
     }
 
-    /** Sets the size of the staged backup, which is excluded from the in-use size. */
+    /**
+     * Sets the bytes that an online restore's backup occupies in the database. They are excluded from the in-use size
+     * that {@link #size} reports.
+     */
     void stagedBytes(long bytes) {
         stagedBytes = bytes;
     }
 
     /**
-     * Marks the transaction as freeing space, which makes it commit with this batch so that the smaller size is
-     * reported immediately.
+     * Notes that the SQLite transaction frees space. The transaction then counts as full and is committed at the end of
+     * the current batch, so that {@link #size} reports the smaller size immediately.
      */
     void shrunk() {
         transactionBytes = TRANSACTION_BYTES;

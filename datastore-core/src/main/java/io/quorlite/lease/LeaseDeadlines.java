@@ -32,14 +32,14 @@ public final class LeaseDeadlines {
     public static final long NOT_LEADING = -2;
 
     /**
-     * The result of {@link #renew} if a shorter remaining time is checkpointed. The caller must reset that checkpoint
-     * first.
+     * The result of {@link #renew} if the Raft log holds a lease checkpoint (a recorded remaining TTL) below the full
+     * TTL. The caller must replicate a checkpoint of 0, which clears it, and then call {@link #renewAfterReset}.
      */
     public static final long CHECKPOINTED = -3;
 
     /**
-     * The result of {@link #renew} while a checkpoint of the lease is about to be proposed. The caller should retry
-     * shortly.
+     * The result of {@link #renew} while the leader is about to propose a checkpoint of the lease's remaining TTL. The
+     * caller should retry shortly.
      */
     public static final long CHECKPOINTING = -4;
 
@@ -50,8 +50,8 @@ public final class LeaseDeadlines {
     private static final long CHECKPOINT_INTERVAL_MILLIS = 5 * 60 * 1_000;
 
     /**
-     * The rate to which expiries are spread after an election. It leaves a quarter of etcd's 1,000 revocations per
-     * second free.
+     * The maximum rate of lease expiries that a new leader schedules; it postpones the excess. This is three quarters
+     * of etcd's limit of 1,000 revocations per second.
      */
     private static final int EXPIRIES_PER_SECOND_MAX = 750;
 
@@ -103,9 +103,10 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Renews a lease for its full TTL, unless a shorter remaining time is or is being checkpointed, which would make
-     * the next leader expire the renewed lease early. On {@link #CHECKPOINTED} the caller proposes a checkpoint of 0
-     * and calls {@link #renewAfterReset} after it is applied.
+     * Renews a lease for its full TTL. Does not renew if a shorter remaining TTL has been, or is being, checkpointed in
+     * the Raft log, because the next leader would use that value and expire the lease early. On {@link #CHECKPOINTED}
+     * the caller clears the checkpoint by proposing a remaining TTL of 0, and calls {@link #renewAfterReset} after that
+     * is applied.
      *
      * @return the full TTL in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING},
      *     {@link #CHECKPOINTED} or {@link #CHECKPOINTING}
@@ -114,14 +115,15 @@ public final class LeaseDeadlines {
         long nowMillis = latest(givenMillis);
         Deadline deadline = deadlines.get(leaseId);
         if (deadline != null && deadline.recorded && !deadline.recording && deadline.expiryMillis > nowMillis) {
-            byCheckpoint.remove(deadline); // no new checkpoint between the reset and the renewal
+            byCheckpoint.remove(deadline); // prevents a new checkpoint while the caller clears the old one and renews
             return CHECKPOINTED;
         }
         return restart(deadline, nowMillis);
     }
 
     /**
-     * Renews a lease for its full TTL after a checkpoint of 0 was applied.
+     * Completes a renewal for which {@link #renew} returned {@link #CHECKPOINTED}, after the caller has cleared the
+     * lease's checkpointed remaining TTL through the Raft log.
      *
      * @return the full TTL in seconds, or {@link #UNKNOWN}, {@link #EXPIRED}, {@link #NOT_LEADING} or
      *     {@link #CHECKPOINTING}
@@ -142,7 +144,7 @@ public final class LeaseDeadlines {
             return EXPIRED;
         }
         if (deadline.recording) {
-            return CHECKPOINTING; // a reset proposed now could reach the log before the checkpoint
+            return CHECKPOINTING; // a proposal to clear the checkpoint could reach the log before the checkpoint itself
         }
         if (deadline.recorded) {
             deadline.recorded = false;
@@ -254,8 +256,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Sets the time at which a lease is next checked for expiry. That time is the set's sort key, so the element is
-     * removed before the change and added again after it.
+     * Sets the time at which a lease is next checked for expiry. That time is the sort key of {@code byNextCheck}, so
+     * the deadline is removed from that set before the change and added again after it.
      */
     private void scheduleExpiryCheck(Deadline deadline, long attentionMillis) {
         byNextCheck.remove(deadline);
@@ -290,8 +292,8 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * The deadlines of one lease. Some fields are sort keys of the sets; see {@link #scheduleExpiryCheck} for how to change
-     * them.
+     * The expiry and checkpoint times of one lease. {@code nextCheckMillis} and {@code checkpointMillis} are sort keys,
+     * so remove the object from the corresponding sorted set before changing them.
      */
     private static final class Deadline {
         private final long id;
@@ -300,10 +302,16 @@ public final class LeaseDeadlines {
         private long nextCheckMillis;
         private long checkpointMillis;
 
-        /** Whether the replicated table may hold a checkpoint that is shorter than the full TTL. */
+        /**
+         * Whether the replicated {@link LeaseTable} may hold a checkpointed remaining TTL for this lease that is
+         * shorter than the full TTL.
+         */
         private boolean recorded;
 
-        /** Whether a checkpoint has been handed to the caller but may not have been proposed yet. */
+        /**
+         * Whether {@link LeaseDeadlines#dueCheckpoints} has returned this lease, and its caller may not have proposed
+         * the checkpoint yet.
+         */
         private boolean recording;
 
         Deadline(long id, long ttlSeconds, long expiryMillis) {

@@ -52,7 +52,8 @@ final class ChangeWriter {
     OpResult.DeleteRange delete(Op.DeleteRange op, ResultMemory.Budget budget) {
         KeyRange range = op.keys();
         if (range.single() && keys.latest(range.from()) == null) {
-            return new OpResult.DeleteRange(revision(), 0, List.of()); // the index knows without a database read
+            // the in-memory index shows that the key does not exist
+            return new OpResult.DeleteRange(revision(), 0, List.of());
         }
         boolean prevKv = op.prevKv() && !budget.isDiscarded();
         List<Bytes> doomed = new ArrayList<>(1);

@@ -40,8 +40,8 @@ final class CompareEvaluator {
     }
 
     /**
-     * Evaluates a single-key condition from the index, so that the usual guard of an optimistic write needs no database
-     * read.
+     * Evaluates a compare on a single key from the in-memory key index, so that a typical compare-and-swap needs no
+     * database read.
      */
     private boolean holdsInIndex(Compare compare, LeaseAttachments leases) {
         Bytes key = compare.range().from();
@@ -81,7 +81,7 @@ final class CompareEvaluator {
         };
     }
 
-    /** Stops at the first row for which the condition does not hold. */
+    /** A row visitor that tests one compare against each key of a range, and stops at the first key that fails. */
     private static final class RowCheck implements KeySpace.RowVisitor {
         private final Compare compare;
         private boolean any;

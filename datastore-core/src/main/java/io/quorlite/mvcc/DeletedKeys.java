@@ -4,8 +4,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a transaction's operations so far have deleted and not put again. A lookup does not scan the earlier
- * operations. Not thread-safe.
+ * The keys that a transaction's operations so far have deleted and not put again. Stored as merged ranges, so that a
+ * lookup need not scan all earlier operations. Not thread-safe.
  */
 final class DeletedKeys {
     private final KeyIntervals ranges = new KeyIntervals();

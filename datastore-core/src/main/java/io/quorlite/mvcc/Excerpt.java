@@ -100,7 +100,7 @@ public final class Excerpt {
                     Character.SPACE_SEPARATOR,
                     Character.SURROGATE,
                     Character.UNASSIGNED -> false;
-            // the escape character, and the marker for invalid UTF-8
+            // Escape a backslash too, and U+FFFD, which the decoder returns for invalid UTF-8.
             default -> character != '\\' && character != '\uFFFD';
         };
     }

@@ -23,8 +23,8 @@ public final class InvalidRequestException extends RuntimeException {
         /** The sort order or sort target is unknown. Only requests through the etcd API can cause this. */
         INVALID_SORT,
         /**
-         * An operation has no request set, which etcd reports as "key not found". Only requests through the etcd API
-         * can cause this.
+         * An operation in a transaction is empty: it is neither a range, put, delete nor nested transaction. etcd
+         * reports this as "key not found". Only requests through the etcd API can cause this.
          */
         KEY_NOT_FOUND
     }

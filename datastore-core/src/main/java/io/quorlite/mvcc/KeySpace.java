@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * revision to other threads only after its batch is committed. Reads take main revisions.
  */
 public interface KeySpace {
-    /** The read revision that includes everything written so far, even by the transaction in progress. Writer only. */
+    /**
+     * A pseudo-revision for reads that see everything written so far, even by the transaction in progress. Only the
+     * writer thread may use it.
+     */
     long LATEST = Long.MAX_VALUE;
 
     /** Returns the newest main revision whose transaction is complete; 1 for an empty store. */
@@ -33,7 +36,7 @@ public interface KeySpace {
 
     /**
      * Returns the revisions and version number of the key's newest version, or null if the key does not exist. Does no
-     * disk I/O. Writer only.
+     * disk I/O. Writer thread only.
      */
     @Nullable KeyState latest(Bytes key);
 
@@ -53,7 +56,7 @@ public interface KeySpace {
      */
     void compact(long revision);
 
-    /** Receives rows. */
+    /** A callback that receives the key-value pairs of a {@link KeySpace#scan}. */
     @FunctionalInterface
     interface RowVisitor {
         /** Visits a row and returns whether to continue. */

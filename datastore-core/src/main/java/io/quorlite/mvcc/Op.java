@@ -90,9 +90,9 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
     record Nested(Txn txn) implements Op {}
 
     /**
-     * A placeholder for an operation that could not be translated from the wire protocol. {@link TxnValidator} rejects
-     * it when it reaches this position, so a request with several errors reports the same one as in etcd. It is never
-     * evaluated.
+     * A placeholder for an invalid operation in a gRPC transaction request. The error is deferred until
+     * {@link TxnValidator} reaches this operation, so that a request with several errors reports the same one as etcd
+     * does. It is never evaluated.
      */
     record Invalid(InvalidRequestException.Kind kind) implements Op {}
 }

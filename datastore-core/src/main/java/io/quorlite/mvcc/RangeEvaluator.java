@@ -12,33 +12,41 @@ public final class RangeEvaluator {
     private RangeEvaluator() {}
 
     /**
-     * Reads as of {@code current}, a complete main revision that the caller holds fixed.
+     * Evaluates a range read while treating {@code current} as the store's newest revision. {@code current} must be a
+     * fully applied main revision.
      *
-     * @throws MvccException {@link MvccException.Kind#FUTURE_REVISION} for a revision above {@code current},
-     *     {@link MvccException.Kind#COMPACTED} for one below the compacted revision
+     * @throws MvccException {@link MvccException.Kind#FUTURE_REVISION} if {@code op} requests a revision above
+     *     {@code current}, {@link MvccException.Kind#COMPACTED} if it requests one below the compacted revision
      */
     public static RangeResult range(KeySpace keys, Op.Range op, long current) {
         return range(keys, op, current, current, ResultMemory.unlimited());
     }
 
-    /** Reads as of {@code current} and passes the rows to {@code sink}. */
+    /**
+     * Evaluates a range read while treating {@code current} as the store's newest revision, and passes the resulting
+     * key-value pairs to {@code sink}.
+     */
     public static <T> T range(KeySpace keys, Op.Range op, long current, RangeSink<T> sink) {
         return range(keys, op, current, sink, ResultMemory.unlimited());
     }
 
     /**
-     * Reads as of {@code current} and passes the rows to {@code sink}, which limits its own memory.
+     * Evaluates a range read while treating {@code current} as the store's newest revision, and passes the resulting
+     * key-value pairs to {@code sink}.
      *
-     * @param budget limits the rows that are held for sorting or filtering
+     * @param budget limits the memory of the rows that are buffered for sorting or filtering; {@code sink} must limit
+     *     its own memory
      */
     public static <T> T range(KeySpace keys, Op.Range op, long current, RangeSink<T> sink, ResultMemory.Budget budget) {
         return range(keys, op, current, current, sink, budget);
     }
 
     /**
-     * Reads as of {@code current} for a transaction, and charges the result's rows to {@code budget}.
+     * Evaluates a range read inside a transaction, and charges the result's memory to {@code budget}.
      *
-     * @param newest the revision that stands for the newest state; {@link KeySpace#LATEST} in a write, which sees its own changes
+     * @param current the store's revision, as reported in the result
+     * @param newest the revision to read at unless {@code op} requests an older one; {@link KeySpace#LATEST} in a
+     *     writing transaction, which sees its own changes
      */
     static RangeResult range(KeySpace keys, Op.Range op, long current, long newest, ResultMemory.Budget budget) {
         RangeSink<RangeResult> rows = RangeResult.sink();

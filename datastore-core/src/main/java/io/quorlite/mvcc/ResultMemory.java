@@ -2,7 +2,10 @@ package io.quorlite.mvcc;
 
 /** A shared heap limit for the results of concurrent requests. Thread-safe. */
 public final class ResultMemory {
-    /** A result of up to this size is never rejected, and a larger one reserves memory in steps of this size. */
+    /**
+     * The granularity, in bytes, with which a request reserves memory from the shared limit. A result of up to this
+     * size reserves nothing and is never rejected.
+     */
     static final long STEP_BYTES = 16 << 10;
 
     /** The heap that a row takes in a result and in its response, apart from its key and value. */
@@ -20,7 +23,10 @@ public final class ResultMemory {
         return new ResultMemory(Long.MAX_VALUE).open();
     }
 
-    /** Returns the budget of a write for which no client waits. The evaluator then reads no rows for the result. */
+    /**
+     * Returns a budget for applying a write whose result no client on this member waits for. The budget starts as
+     * {@linkplain Budget#isDiscarded discarded}, so no rows are read to build the result.
+     */
     public static Budget discarding() {
         Budget budget = unlimited();
         budget.discarded = true;
@@ -48,7 +54,9 @@ public final class ResultMemory {
         return reservedBytes;
     }
 
-    /** The share of one request. Not thread-safe. */
+    /**
+     * The memory that one request's result has reserved from the shared {@link ResultMemory} limit. Not thread-safe.
+     */
     public final class Budget implements AutoCloseable {
         private long used;
         private long reserved;
@@ -56,15 +64,18 @@ public final class ResultMemory {
 
         private Budget() {}
 
-        /** Returns whether the result lacks its rows, because they exceeded the limit or were not wanted. */
+        /**
+         * Returns whether the request's result omits its key-value pairs, because they exceeded the memory limit or no
+         * client waits for them.
+         */
         public boolean isDiscarded() {
             return discarded;
         }
 
         /**
-         * Charges a row to this budget.
+         * Charges the memory of a result row to this budget.
          *
-         * @throws ExceededException if the shared limit is exceeded; the budget is then discarded
+         * @throws ExceededException if the limit shared by all requests is exceeded; {@link #isDiscarded} is then true
          */
         void take(RowView row) {
             used += bytesOf(row);

@@ -1,13 +1,13 @@
 package io.quorlite.mvcc;
 
 /**
- * The position of one change. The main revision numbers the transaction, and the sub revision numbers the change within
- * it, starting at 0.
+ * The MVCC revision of one change to a key, as in etcd. The main revision numbers the transaction, and the sub revision
+ * numbers the change within it, starting at 0.
  *
  * <p>The packed form, {@code main << 20 | sub}, sorts in revision order and is the row id in the history table. A
- * transaction with more than {@link #SUB_LIMIT} changes continues in the next main revision. That happens only if keys
- * were added after the request was admitted, if a lease with that many keys is revoked, or in logs written by earlier
- * builds.
+ * transaction with more than {@link #SUB_LIMIT} changes continues in the next main revision. That happens only if a
+ * deleted range gained keys after the request's size was checked, if a lease with that many keys is revoked, or in logs
+ * written by earlier builds.
  */
 public record Revision(long main, int sub) implements Comparable<Revision> {
     private static final int SUB_BITS = 20;

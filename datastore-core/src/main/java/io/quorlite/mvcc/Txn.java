@@ -8,8 +8,8 @@ import java.util.List;
  */
 public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
     /**
-     * The maximum nesting depth of transactions. It is higher than the default operation limit allows, and low enough
-     * for any thread's stack.
+     * The maximum nesting depth of transactions. With the default limit on operations per transaction, a request cannot
+     * reach this depth. It is low enough that recursion fits any thread's stack.
      */
     public static final int DEPTH_MAX = 200;
 

@@ -12,7 +12,10 @@ import java.util.List;
  * instance is used only by the key space's writer thread. The static {@link #read} methods work with any reader.
  */
 public final class TxnEvaluator {
-    /** etcd leaves the header of a transaction inside a transaction empty. */
+    /**
+     * The revision reported for a nested transaction: 0, because etcd leaves the response header of a nested
+     * transaction empty.
+     */
     private static final long NESTED_HEADER_REVISION = 0;
 
     private final KeySpace keys;
@@ -44,7 +47,8 @@ public final class TxnEvaluator {
     }
 
     /**
-     * Applies a transaction. The budget never affects the changes: once it is discarded, the remaining results have no rows.
+     * Applies a transaction while limiting the memory of its result. If {@code budget} is exceeded, all writes still
+     * take effect, but the remaining operations return no key-value pairs.
      *
      * @throws MvccException if the transaction is rejected; nothing has changed then
      */
@@ -74,7 +78,8 @@ public final class TxnEvaluator {
     }
 
     /**
-     * Evaluates a read-only transaction as of {@code current}, a complete main revision that the caller holds fixed.
+     * Evaluates a read-only transaction while treating {@code current}, a fully applied main revision, as the store's
+     * newest revision.
      *
      * @throws IllegalArgumentException if {@code txn} contains a write
      * @throws MvccException if a range requests a compacted or future revision, or {@code current} has been compacted
@@ -85,7 +90,7 @@ public final class TxnEvaluator {
     }
 
     /**
-     * Evaluates a read-only transaction as of {@code current}.
+     * Evaluates a read-only transaction while treating {@code current} as the store's newest revision.
      *
      * @throws ResultMemory.ExceededException if the result exceeds {@code budget}
      */

@@ -31,18 +31,22 @@ final class TxnPath {
         }
     }
 
-    /** Starts a new traversal. */
+    /** Restarts reading the recorded branch decisions at the outermost transaction. */
     void rewind() {
         next = 0;
     }
 
-    /** Returns whether the compares of the next transaction in the traversal succeeded. */
+    /**
+     * Returns whether the next (nested) transaction, in depth-first order, takes its success branch, and advances past
+     * it.
+     */
     boolean nextSucceeded() {
         return succeeded.get(next++);
     }
 
     /**
-     * Returns the operations of the branch taken by {@code txn}, which must be the next transaction in the traversal.
+     * Returns the operations of the branch that {@code txn} takes, and advances past it. {@code txn} must be the next
+     * (nested) transaction in depth-first order.
      */
     List<Op> nextBranch(Txn txn) {
         return branch(txn, nextSucceeded());

@@ -131,15 +131,18 @@ public final class TxnValidator {
         writes.deletions.addAll(failure.deletions);
     }
 
-    /** Keys put and ranges deleted. */
+    /**
+     * The keys that one branch of a transaction puts and the ranges that it deletes, collected to detect duplicate
+     * keys.
+     */
     private static final class Writes {
         private final TreeSet<Bytes> puts = new TreeSet<>();
         private final KeyIntervals deletions = new KeyIntervals();
 
         /**
-         * Records a deleted range, unless it has no end. etcd takes that range's end (a single zero byte) literally,
-         * treats the range as empty, and allows puts to its keys in the same transaction. Being stricter would reject
-         * requests that etcd accepts.
+         * Records a deleted range for the duplicate key check. Ignores a range without an upper bound, for
+         * compatibility: etcd's check treats its range end (a single zero byte) as a key, considers the range empty,
+         * and so allows puts to its keys in the same transaction.
          */
         void addDeletion(KeyRange range) {
             if (range.to() != null) {

@@ -28,12 +28,12 @@ final class ApplyQueue implements AutoCloseable {
     private boolean shuttingDown;
     private @Nullable Thread thread; // the thread that runs the tasks
     private volatile boolean closed; // written under the lock
-    private long closedAt; // the dispatched log index when the queue stopped
+    private long closedAt; // the value of the dispatched index at the time when the queue stopped
 
     /**
      * Creates an empty queue.
      *
-     * @param dispatched the log index up to which all tasks for this database have been added
+     * @param dispatched the log index up to which the Raft apply thread has added all tasks for this database
      * @param fatal called with the exception if a task throws; no further task runs
      */
     ApplyQueue(Executor threads, DispatchedIndex dispatched, Consumer<Throwable> fatal) {
@@ -76,13 +76,17 @@ final class ApplyQueue implements AutoCloseable {
         }
     }
 
-    /** Appends a task that belongs to no log entry. It runs after all entries dispatched so far. */
+    /**
+     * Appends a task that belongs to no log entry. It runs after all log entries that the Raft apply thread has queued
+     * so far.
+     */
     void addAfterDispatched(Runnable task) {
         add(dispatched.get() + 1, 0, task);
     }
 
     /**
-     * Waits until all entries up to {@code index} are applied. The index must be dispatched already, or soon.
+     * Waits up to {@code nanosMax} nanoseconds until this database has applied all log entries up to {@code index}. The
+     * Raft apply thread must have reached that index already, or be about to.
      *
      * @throws SqlFailure if the queue is closed, the timeout expires or the thread is interrupted
      */
@@ -111,8 +115,9 @@ final class ApplyQueue implements AutoCloseable {
     }
 
     /**
-     * Waits until all entries up to {@code index} are applied, or until the deadline {@code endNanos}. Returns false
-     * only on a timeout, when waiting longer could still succeed.
+     * Waits until this database has applied all log entries up to {@code index}, or until the {@link System#nanoTime}
+     * deadline {@code endNanos}. Returns false on a timeout. Returns true if the entries are applied, and also if
+     * further waiting is pointless because the queue is closed or the thread was interrupted.
      */
     boolean awaitDone(long index, long endNanos) {
         try {

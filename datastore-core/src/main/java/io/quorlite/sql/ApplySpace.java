@@ -19,8 +19,8 @@ public interface ApplySpace {
     };
 
     /**
-     * Returns a recent value of the usable bytes. Excludes the space kept for the Raft log and for operations that free
-     * space.
+     * Returns a recent measurement of the free disk bytes that SQL databases may use. Excludes the space set aside for
+     * the Raft log and for operations that free space.
      */
     long freeBytes();
 

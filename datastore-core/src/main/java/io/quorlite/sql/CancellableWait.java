@@ -2,7 +2,10 @@ package io.quorlite.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** A blocking wait of a session that another thread can cancel. Thread-safe. */
+/**
+ * Runs a blocking operation of an SQL session so that another thread can cancel it, by interrupting the blocked thread.
+ * Thread-safe.
+ */
 final class CancellableWait {
     private @Nullable Thread waiting; // guarded by this, as is the next field
     private boolean cancelled;

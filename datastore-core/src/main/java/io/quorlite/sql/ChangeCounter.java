@@ -48,7 +48,12 @@ final class ChangeCounter {
         return !first.isEmpty() && NON_SCHEMA_VERBS.contains(first.get(0).toUpperCase(Locale.ROOT));
     }
 
-    /** Marks the start of a change. The caller must call {@link #ended} afterwards, even if the change fails. */
+    /**
+     * Marks the start of a commit, so that readers get {@link #UNKNOWN} as the version. The caller must call
+     * {@link #ended} afterwards, even if the commit fails.
+     *
+     * @param ofSchema whether the commit may change the schema
+     */
     void begun(boolean ofSchema) {
         count(ofSchema);
     }

@@ -1,13 +1,14 @@
 package io.quorlite.sql;
 
 /**
- * The recent behaviour of a session's client, which determines how soon its next transactions are preempted. Used by
- * one thread at a time.
+ * The recent behaviour of an SQL session's client: its idle time between calls, and its conflicts.
+ * {@link WriteScheduler} uses it to decide how long the client's transactions may hold the write lock before they are
+ * rolled back in favour of waiting ones. Used by one thread at a time.
  */
 final class ClientHistory {
     /**
-     * The number of transactions after a conflict that may hold the write lock longer, since they probably touch the
-     * same rows.
+     * After a client's transaction fails with a conflict, this many of its next transactions may hold the write lock
+     * longer than usual. They probably touch the same contended rows, and would conflict again if they were preempted.
      */
     static final int CONTENDED_TRANSACTIONS = 16;
 

@@ -32,8 +32,8 @@ final class ClientSession implements Session {
     private static final String REQUEST_SAVEPOINT = "quorlite_whole";
 
     /**
-     * The settings for the validity check. It uses a stale read, because a session stays valid while there is no
-     * leader.
+     * The transaction settings of the query that tests whether a session is still valid. A stale read, so that the
+     * session counts as valid even while there is no leader.
      */
     private static final Transaction ANY_STATE = new Transaction(false, true, ReadLevel.STALE);
 
@@ -68,10 +68,10 @@ final class ClientSession implements Session {
     }
 
     /**
-     * Opens a session and registers it.
+     * Opens a session and registers it in {@code all}.
      *
-     * @param sessions creates the underlying session, given its read barrier
-     * @param barrier blocks a linearizable read until this member has caught up
+     * @param sessions creates the underlying {@link SqlSession}, given the read barrier that it should use
+     * @param barrier blocks a linearizable read until this member has applied the leader's commit index
      * @param timer schedules statement timeouts and idle checks
      * @param all the registry that holds the session until it is closed
      */
@@ -91,8 +91,8 @@ final class ClientSession implements Session {
     }
 
     /**
-     * Waits for the read barrier if reads are linearizable. Reading the session's own writes needs no barrier: this
-     * member has applied all that it acknowledged, and never goes back.
+     * Before a linearizable read, waits until this member has applied all writes committed so far. Other read levels do
+     * not wait, and still see the session's own writes: this member applies a write before acknowledging it.
      */
     private void awaitLevel() throws SqlFailure {
         if (level == ReadLevel.LINEARIZABLE) {
@@ -123,7 +123,10 @@ final class ClientSession implements Session {
         }
     }
 
-    /** Releases the memory of the rows that went to the client or were discarded. */
+    /**
+     * Reduces this session's memory reservation to what its transaction and open cursors still hold. This releases the
+     * memory of result rows that were returned to the client or discarded.
+     */
     private void releaseMemory() {
         account.settle(session.heldBytes() + (cursors.isEmpty() ? 0 : cursors.bytes()));
     }
@@ -199,8 +202,8 @@ final class ClientSession implements Session {
     }
 
     /**
-     * Returns whether the request needs no enclosing transaction: it is a single execution, or has its own transaction
-     * control statements.
+     * Returns whether a request can run without a transaction or savepoint around it to make it atomic: it executes at
+     * most one statement once, or contains its own BEGIN, COMMIT or ROLLBACK.
      */
     private static boolean isOneStep(List<SqlText> texts, Request request) {
         return texts.size() * request.parameters().size() <= 1
@@ -249,7 +252,7 @@ final class ClientSession implements Session {
             control("RELEASE " + REQUEST_SAVEPOINT);
         } catch (SqlFailure failure) {
             session.close();
-            // CANCELLED would imply that the transaction is still open
+            // Report a conflict instead of CANCELLED, which would tell the client that the transaction is still open.
             throw failure.kind() == SqlFailure.Kind.CANCELLED
                     ? SqlFailure.conflict(
                             "the request was cancelled before it completed, and the transaction was rolled back;"
@@ -350,7 +353,8 @@ final class ClientSession implements Session {
         try {
             boolean gone = ended && !closed;
             if (gone) {
-                abort("rolled back"); // the closing database would also do this once it gets the lock
+                // the database is closing, and its own rollback of this session may still be waiting for the lock
+                abort("rolled back");
                 inTransaction = false;
             }
             pendingAbort = null; // the client wants a rollback anyway, so report no abort
@@ -391,7 +395,8 @@ final class ClientSession implements Session {
     @Override
     public boolean answers(int timeoutMillis) {
         if (closed || ended || inTransaction) {
-            return !closed && !ended; // a failing probe would abort the transaction without the client noticing
+            // run no test query in a transaction: if it failed, it would silently abort the transaction
+            return !closed && !ended;
         }
         try {
             execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, ANY_STATE));

@@ -15,13 +15,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue on disk for commit groups that are not yet applied. The file is unlinked as soon as it is open, so it
- * never outlives the process. Not thread-safe.
+ * A FIFO queue on disk for committed but not yet applied commit groups (batches of SQL transactions). The file is
+ * unlinked as soon as it is open, so it never outlives the process. Not thread-safe.
  */
 final class CommitGroupFile implements AutoCloseable {
     private static final RequestId NO_REQUEST = new RequestId(0, 0);
 
-    /** The size of a record's header: encoded length, heap size, log index and term. */
+    /**
+     * The size of the header that precedes each commit group in the file: encoded length, heap size, log index and
+     * term.
+     */
     private static final int HEADER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
     private static final int BYTES_EXPECTED_MAX = 1 << 20;

@@ -2,7 +2,10 @@ package io.quorlite.sql;
 
 import io.quorlite.command.CommitGroup;
 
-/** The interface through which commit groups are proposed to the Raft log. */
+/**
+ * The interface through which the leader proposes commit groups (SQL transactions that share one log entry) to the Raft
+ * log.
+ */
 public interface CommitGroupLog {
     /**
      * Proposes a commit group without blocking. If it is committed, it is delivered to {@link SqlDatabases#apply}.

@@ -1,10 +1,10 @@
 package io.quorlite.sql;
 
 /**
- * The applied position of a database, stored in its file in the same transaction as the data.
+ * How far an SQL database has applied the Raft log. Stored in the database file, in the same transaction as the data.
  *
- * @param sequence the sequence number of the last applied commit group
- * @param hash the running hash of all results so far
+ * @param sequence the sequence number of the last applied commit group (SQL transactions that share one log entry)
+ * @param hash the running hash of all statement results so far
  * @param appliedIndex the index of that commit group's log entry
  * @param appliedTerm the term of that entry
  */

@@ -7,9 +7,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The internal table that stores a database's applied position. Its prepared statements close with the connection. */
+/**
+ * The internal table in each SQL database that stores its {@link CommitGroupPosition}: the last applied log entry and
+ * the running hash of all results. Its prepared statements close with the connection.
+ */
 final class CommitGroupTable {
-    /** The table's name, which is also the prefix of all reserved names. */
+    /** The name of the internal table. Clients may not use table or other object names that start with this string. */
     static final String NAME = "_quorlite";
 
     private static final int FORMAT = 1;
@@ -41,7 +44,7 @@ final class CommitGroupTable {
         }
     }
 
-    /** Writes the position as part of the open transaction. */
+    /** Stores the last applied log entry and the result hash, as part of the open SQLite transaction. */
     void write(CommitGroupPosition position) throws SQLException {
         write.setLong(1, position.sequence());
         write.setLong(2, position.hash());

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions that depend on the outcome of the open or proposed commit group: those that finished in it, whose
- * clients are waiting, and those that were preempted after seeing its changes. Guarded by the lock of
- * {@link WriteScheduler}.
+ * The transactions that need to know whether the current commit group (transactions that share one log entry) commits.
+ * These are the group's own transactions, whose clients are waiting in commit, and transactions that read the group's
+ * uncommitted changes and then lost the write lock by preemption. Guarded by the lock of {@link WriteScheduler}.
  */
 final class CommitWaiters {
     private List<ScheduledTransaction> waiting = new ArrayList<>();
@@ -17,7 +17,10 @@ final class CommitWaiters {
         waiting.add(turn);
     }
 
-    /** Records a preempted transaction whose client may have seen uncommitted changes of the group. */
+    /**
+     * Records a transaction that lost the write lock by preemption after its client may have read the commit group's
+     * uncommitted changes. {@link #settle} later tells the transaction whether those changes were committed.
+     */
     void addPreempted(ScheduledTransaction turn) {
         if (turn.seen != ScheduledTransaction.Seen.UNDECIDED) {
             turn.seen = ScheduledTransaction.Seen.UNDECIDED;
@@ -25,12 +28,18 @@ final class CommitWaiters {
         }
     }
 
-    /** Returns whether this is the first waiting transaction, which is responsible for closing the group on time. */
+    /**
+     * Returns whether {@code turn} is the first transaction waiting for the commit group. There is no timer thread, so
+     * that transaction's thread must close and propose the group when it is due.
+     */
     boolean isFirst(ScheduledTransaction turn) {
         return !waiting.isEmpty() && waiting.get(0) == turn;
     }
 
-    /** Removes a transaction whose client has stopped waiting, and wakes the first of the remaining ones. */
+    /**
+     * Removes a transaction whose client has stopped waiting for its commit. Wakes the first remaining transaction,
+     * whose thread is now responsible for closing the commit group.
+     */
     void remove(ScheduledTransaction turn) {
         waiting.remove(turn);
         if (!waiting.isEmpty()) {
@@ -39,7 +48,7 @@ final class CommitWaiters {
     }
 
     /**
-     * Reports the group's outcome to all dependent transactions.
+     * Reports the commit group's outcome to the transactions that wait for it or have read its changes.
      *
      * @param refused the failure, or null if the group was committed
      */

@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 final class DatabaseHealth implements Consumer<Throwable> {
     private static final Logger log = LoggerFactory.getLogger(DatabaseHealth.class);
 
-    /** The delay before a suspended database is reopened. */
+    /**
+     * The delay before an SQL database that was taken out of service (suspended) after an unexpected error is reopened.
+     */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final long id;
@@ -40,8 +42,9 @@ final class DatabaseHealth implements Consumer<Throwable> {
     }
 
     /**
-     * Handles an error from any thread. Corruption requires a snapshot, a disk error stops the member, and any other
-     * error suspends the database.
+     * Handles an error of this SQL database, from any thread. After corruption the replica waits for a snapshot, and a
+     * disk error stops the member. Any other error suspends the database: it is out of service until it is reopened
+     * after a delay.
      */
     @Override
     public void accept(Throwable error) {
@@ -68,7 +71,10 @@ final class DatabaseHealth implements Consumer<Throwable> {
         return false;
     }
 
-    /** Takes only this database out of service. Its file is intact, and the member retains the log for it, as on a full disk. */
+    /**
+     * Takes this SQL database out of service after an unexpected error, while the member keeps running. The database
+     * file is intact, and the member retains the Raft log entries that the database will need when it is reopened.
+     */
     private void suspend(Throwable error) {
         log.error(
                 "the SQL database {} is suspended on this member after an error, and will be reopened in {} s",
@@ -84,7 +90,10 @@ final class DatabaseHealth implements Consumer<Throwable> {
         return suspendedBy != null;
     }
 
-    /** Returns whether a suspended database is due to be reopened. */
+    /**
+     * Returns whether {@link #RETRY_NANOS} have passed since an error suspended the database, so that it may be
+     * reopened.
+     */
     boolean isRetryDue() {
         return System.nanoTime() - suspendedNanos >= RETRY_NANOS;
     }

@@ -39,7 +39,10 @@ final class DeterministicContext {
         limits = connectionLimits;
     }
 
-    /** Charges heap memory to the running statement; see {@link StatementLimits#charge}. */
+    /**
+     * Counts {@code bytes} of heap, allocated by an SQL function, against the running statement's memory limit; see
+     * {@link StatementLimits#charge}.
+     */
     void charge(long bytes) throws SqlFailure {
         if (limits != null) {
             limits.charge(bytes);

@@ -4,8 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The log index up to which all entries have been dispatched to the SQL databases. Threads can wait for it to advance.
- * Every batch of key-value entries advances it too, so an update takes no lock unless a thread is waiting. Thread-safe.
+ * The log index up to which the Raft apply thread has handed all entries to the SQL databases' apply queues; the
+ * entries may not be applied yet. Threads can wait for it to advance. Every batch of key-value entries advances it too,
+ * so an update takes no lock unless a thread is waiting. Thread-safe.
  */
 final class DispatchedIndex {
     private volatile long index;
@@ -18,7 +19,7 @@ final class DispatchedIndex {
     /** Sets the index. It decreases only when the log is replayed from an earlier entry. */
     void set(long reached) {
         index = reached;
-        if (waiting > 0) { // a later waiter checks the index before it blocks
+        if (waiting > 0) { // a thread that starts waiting after this check sees the new index, and needs no wake-up
             wake();
         }
     }
@@ -29,8 +30,10 @@ final class DispatchedIndex {
     }
 
     /**
-     * Waits until the index reaches {@code wanted}, the deadline {@code endNanos} passes, or {@code over} is true after
-     * a {@link #wake}.
+     * Waits until the dispatched log index reaches {@code wanted}, or the {@link System#nanoTime} deadline
+     * {@code endNanos} passes.
+     *
+     * @param over a condition that ends the wait early; rechecked after each {@link #wake}
      */
     void await(long wanted, BooleanSupplier over, long endNanos) throws InterruptedException {
         if (index >= wanted) {

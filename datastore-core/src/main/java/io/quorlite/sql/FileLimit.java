@@ -7,15 +7,19 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * A size limit on a database file, enforced by SQLite's {@code max_page_count}. The {@link SqlQuota} limits clients'
- * statements, and the free disk space limits log entries. The limit must be lifted for all other writes, such as
- * commits and replays. Used only by the holder of the write lock.
+ * A size limit on an SQL database's file, enforced by SQLite's {@code max_page_count}. While a client's statement runs,
+ * the limit comes from the {@link SqlQuota}; while a committed log entry is applied, it comes from the free disk space.
+ * The limit must be lifted for all other writes, such as commits and the replay of preempted transactions. Used only by
+ * the holder of the database's write lock.
  */
 final class FileLimit {
-    /** With at least this much free disk space, no page limit is set for log entries: the periodic check is enough. */
+    /**
+     * With at least this many free disk bytes, the database file gets no size limit while a log entry is applied. The
+     * periodic check of free space during statements is then enough.
+     */
     private static final long PLENTY_BYTES = 16L << 30;
 
-    /** Applied pages take disk space twice: in the WAL, then in the database file. */
+    /** The number of times that each written page takes disk space: once in the WAL and once in the database file. */
     private static final int COPIES = 2;
 
     private static final String PAGES_MAX = "PRAGMA max_page_count";
@@ -29,7 +33,7 @@ final class FileLimit {
     private boolean on;
 
     /**
-     * Creates a limit that is initially lifted.
+     * Creates a file size limit that is not in force until {@link #setForClient} or {@link #setForLog} is called.
      *
      * @param database the database id
      */
@@ -86,7 +90,9 @@ final class FileLimit {
         return space.isExhausted();
     }
 
-    /** Returns the rejection for a write that exceeds the quota, or null if there is no quota. */
+    /**
+     * Returns the error to report for a write that exceeds the SQL storage quota, or null if no quota is configured.
+     */
     @Nullable WriteRejection refusal() {
         return quota.bytes() == 0 ? null : quota.refusal();
     }

@@ -1,9 +1,10 @@
 package io.quorlite.sql;
 
 /**
- * A read barrier that also rejects writes if this replica is corrupt, diverged or suspended.
+ * A {@link ReadBarrier} decorator for an SQL database. Before a write, it also checks this member's replica, and fails
+ * if the replica is corrupt, diverged or out of service after an error.
  *
- * @param lead blocks a write on a newly elected leader until the database has applied all earlier entries
+ * @param lead blocks a write on a newly elected leader until the database has applied all earlier log entries
  */
 record HealthCheckingBarrier(DatabaseHealth soundness, ReadBarrier barrier, CancellableWait.Wait lead)
         implements ReadBarrier {

@@ -16,14 +16,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction on the leader's write connection. It records its writing statements, so that followers can
- * apply them and the leader can replay them after a rollback of the commit group. Not thread-safe.
+ * A client's transaction as it runs on the leader's SQLite write connection. It records its write statements for two
+ * purposes: followers apply them, and the leader replays them if the SQLite transaction that it shares with the rest of
+ * its commit group is rolled back. Not thread-safe.
  */
 final class LeaderTransaction implements TransactionTranscript.StatementExecutor {
     static final int STATEMENTS_MAX = 100_000;
     static final long BYTES_MAX = 8 << 20;
 
-    /** Makes virtual tables write what they buffer. The transaction's own savepoint releases this one. */
+    /**
+     * An internal SAVEPOINT statement, run only for its side effect: virtual tables such as FTS5 write their buffered
+     * rows at each savepoint. It needs no RELEASE, because releasing the enclosing savepoint of the client's
+     * transaction releases it too.
+     */
     private static final SqlStatement FLUSH =
             new SqlStatement("SAVEPOINT " + CommitGroupTable.NAME + "_flush", 0, false, 0, null, 0, List.of());
 
@@ -96,7 +101,10 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         return hash;
     }
 
-    /** Replays the recorded statements after the commit group, or this transaction's savepoint, was rolled back. */
+    /**
+     * Reruns this transaction's recorded write statements after an SQLite rollback has undone them, and checks that the
+     * result hash is the same as before.
+     */
     void replay() throws SQLException {
         run = TransactionRun.begin(writer, group.hash(), seed, group.timeMillis(), recorded);
         group.requireSame(run.hash(), hash);
@@ -135,12 +143,15 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         }
     }
 
-    /** Rebuilds the commit group without the statement that failed, and returns the failure for the client. */
+    /**
+     * Recovers from a failed statement, which may have rolled back the whole SQLite transaction: replays the commit
+     * group without that statement. Returns the failure to report to the client.
+     */
     private SqlFailure rebuildAfter(SqliteError error) {
         SqlFailure limit = writer.limits().explain(error);
         group.rebuild();
-        // If the group is being discarded, no statement may follow: after a rollback by SQLite it would be
-        // autocommitted.
+        // If the commit group is being discarded, the rebuild was skipped, and SQLite may have no open transaction.
+        // Report a cancellation, because a further statement would be autocommitted.
         if (limit != null && !writer.isDiscarding()) {
             return limit;
         }
@@ -148,8 +159,10 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     }
 
     /**
-     * Makes virtual tables write what they buffer, as the last statement of this transaction. A full-text index would otherwise write during the next
-     * transaction or the commit, where an error is no longer this client's alone. The statement is replicated, so all members write at the same point.
+     * Makes virtual tables, such as full-text indexes, write their buffered rows, as the last statement of this
+     * transaction. They would otherwise write during a later transaction of the same commit group or during its commit,
+     * where an error would affect other clients too. The statement is replicated, so all members write at the same
+     * point.
      *
      * @throws SqlFailure if a virtual table cannot write; the caller must roll this transaction back
      */
@@ -210,7 +223,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
                     SqlFailure.Kind.ALONE, "a transaction with deferred constraints needs its own commit group");
         }
         if (traits.rowid() == Rowid.DEPENDS) {
-            writer.restoreSessionState(memory); // only on the leader: followers never read the resulting rowid
+            // only on the leader, which reports last_insert_rowid() after the statement; followers do not read it
+            writer.restoreSessionState(memory);
         }
         long delayMillis = nowMillis - group.timeMillis();
         SessionState recalled = traits.asksSession() ? memory : null;
@@ -222,7 +236,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         SqliteError error = ended.error();
         SqlFailure limit = error == null ? null : writer.limits().explain(error);
         if (limit != null) {
-            group.rebuild(); // the statement must stay out of the log: other members would run it without the limit
+            // undo the statement, and do not replicate it: followers have no resource limits and would not fail
+            group.rebuild();
             throw writer.isDiscarding() ? SqlFailure.cancelled() : limit;
         }
         if (error != null && ended.undidAll()) {
@@ -276,7 +291,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     private void refuse(RowSink.Buffer answers, SessionState after) throws SQLException, SqlFailure {
         boolean lastOfAll = after.lastRowid() == Long.MAX_VALUE && memory.lastRowid() != Long.MAX_VALUE;
         if (lastOfAll || answers.isTooLarge()) {
-            group.rebuild(); // the whole group: ROLLBACK TO does not restore whether constraints are deferred
+            // replay the whole commit group, because ROLLBACK TO would not undo PRAGMA defer_foreign_keys
+            group.rebuild();
             throw lastOfAll
                     ? SqlFailure.refused(
                             "cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"

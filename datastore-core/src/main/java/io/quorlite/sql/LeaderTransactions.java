@@ -31,7 +31,7 @@ final class LeaderTransactions {
     /**
      * Creates the transaction runner of one database.
      *
-     * @param millis the wall clock
+     * @param millis supplies the wall-clock time in milliseconds
      * @param refusal supplies the reason why writes are currently rejected, or null if they are accepted
      * @param failures called with an error that leaves this replica unable to write
      */
@@ -78,7 +78,9 @@ final class LeaderTransactions {
             return withWriteLock(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
             if (turn.ended) {
-                awaitEnd(turn); // a constraint error may depend on a commit group that is not committed yet
+                // wait before reporting: a constraint error may be caused by earlier transactions that are not
+                // committed yet
+                awaitEnd(turn);
             }
             throw failure;
         }
@@ -116,7 +118,7 @@ final class LeaderTransactions {
     }
 
     /**
-     * Commits the transaction and waits until its commit group is committed in the Raft log.
+     * Commits a client's transaction, and waits until the Raft log entry that contains it is committed.
      *
      * @throws SqlFailure on a conflict (the transaction was rolled back), an unknown outcome, or a violated deferred
      *     constraint
@@ -127,9 +129,10 @@ final class LeaderTransactions {
     }
 
     /**
-     * Rolls the transaction back.
+     * Rolls back a client's transaction.
      *
-     * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
+     * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
+     *     then failed to commit
      */
     void rollback(ScheduledTransaction turn) throws SqlFailure {
         if (scheduler.isAborted(turn)) {
@@ -165,8 +168,9 @@ final class LeaderTransactions {
     }
 
     /**
-     * Verifies with a read barrier that a transaction without a log entry saw the latest state. No quorum has confirmed
-     * its results, and a newer leader may have changed the data.
+     * Checks that a transaction that ended without writing a log entry did not read stale data. No quorum has confirmed
+     * that this member was still the leader, so this waits for a read index, and throws a conflict if another leader
+     * has changed the database.
      */
     private void requireLatestState(ScheduledTransaction turn) throws SqlFailure {
         ReadBarrier barrier = turn.barrier;
@@ -183,8 +187,9 @@ final class LeaderTransactions {
     }
 
     /**
-     * Waits for the outcome of the transaction's commit group. If the transaction changed nothing, only its reads are
-     * in doubt, so an unknown outcome is reported as a conflict.
+     * Waits until the commit group (transactions that share one log entry) in which this transaction ran has committed
+     * or failed. If this transaction changed nothing, an unknown outcome is reported as a conflict, because a retry is
+     * safe.
      */
     private void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
         try {
@@ -200,7 +205,7 @@ final class LeaderTransactions {
 
     /** Commits (if {@code keep}) or rolls back the transaction locally, without waiting for replication. */
     void end(ScheduledTransaction turn, boolean keep) throws SqlFailure {
-        turn.endsWithFailure = true; // the client makes no further call, whatever the failure
+        turn.endsWithFailure = true; // the transaction is over even if this call fails
         turn.ending = true;
         try {
             withWriteLock(turn, null, transaction -> {
@@ -224,10 +229,10 @@ final class LeaderTransactions {
     }
 
     /**
-     * Runs the statement for each parameter set that has no result yet.
+     * Runs a statement for each parameter set that has no element in {@code results} yet.
      *
-     * @param results the results so far, to which this method appends; after a restart of the transaction, their
-     *     executions have already been replayed
+     * @param results the results so far, to which this method appends; not empty if the batch was interrupted and the
+     *     transaction has been replayed up to that point
      */
     private List<SqlResult> run(
             ScheduledTransaction turn,
@@ -241,7 +246,8 @@ final class LeaderTransactions {
         boolean mayGrow = writes && !isFreeing(sql);
         requireWriteAllowed(writes, mayGrow);
         SqlWriter writer = replica.writer();
-        writer.setGrowing(mayGrow ? refusal : null); // a single statement can fill the disk
+        // check for free space during the statement too, since one statement can fill the disk
+        writer.setGrowing(mayGrow ? refusal : null);
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
                 SqlResult result = turn.transcript.ask(transaction, sql, parameters, millis.getAsLong());
@@ -259,7 +265,10 @@ final class LeaderTransactions {
         }
     }
 
-    /** Returns whether the result reveals a rowid that could change if other transactions insert first. */
+    /**
+     * Returns whether a statement's result shows the client a newly inserted rowid. Preempting such a transaction is
+     * likely to cause a conflict, because its replay gets a different rowid if other transactions insert first.
+     */
     private static boolean revealsRowid(StatementTraits traits, SqlResult result, boolean rowids) {
         boolean inserted = result.changes() > 0 && traits.rowid() != StatementTraits.Rowid.STAYS;
         return result.rows() == null ? inserted && rowids : inserted || traits.asksSession();
@@ -305,7 +314,9 @@ final class LeaderTransactions {
         T run(LeaderTransaction transaction) throws SqlFailure, SQLException;
     }
 
-    /** Waits for the write lock, replays the transaction if it was preempted, and continues it.
+    /**
+     * Acquires the database's write lock for a transaction, and runs {@code use}. If the transaction was rolled back to
+     * let others run (preempted), its earlier statements are replayed first.
      *
      * @param sql the client's statement that {@code use} prepares or runs; null if there is none
      */
@@ -326,7 +337,8 @@ final class LeaderTransactions {
             } catch (OpenCommitGroup.ReplayException e) {
                 throw abort(turn, e.reason());
             } catch (RuntimeException | Error e) {
-                // also out of memory: the writer's state is unknown, and nothing else releases the lock
+                // Catch Error too, such as OutOfMemoryError: the write connection's state is unknown, and nothing else
+                // would release the write lock.
                 throw broken(e);
             }
             SqlFailure told = scheduler.leave(turn, begunNanos, failure);
@@ -365,11 +377,15 @@ final class LeaderTransactions {
         } catch (SqlFailure | SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("unexpected checked exception", e); // a task can declare only one type
+            // cannot happen; LargeStack.Task can declare only one exception type
+            throw new IllegalStateException("unexpected checked exception", e);
         }
     }
 
-    /** Discards the open commit group after an error outside a client's statement, unless the storage itself has failed. */
+    /**
+     * Handles an SQLite error outside a client's statement, and returns the failure for the client. Rolls back all
+     * transactions of the open commit group; after an I/O error or corruption, reports the replica as failed instead.
+     */
     private SqlFailure abort(ScheduledTransaction turn, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
         if (error.isStorageFailure()) {
@@ -394,7 +410,7 @@ final class LeaderTransactions {
     private LeaderTransaction beginInGroup(ScheduledTransaction turn) throws SqlFailure, SQLException {
         OpenCommitGroup round = replica.openGroup();
         if (round != null && round.isForeignKeysOff() != turn.foreignKeysOff) {
-            replica.undo(); // the group has no finished transaction
+            replica.undo(); // safe: this commit group has no finished transaction to lose
             round = null;
         }
         if (round == null) {
@@ -406,7 +422,8 @@ final class LeaderTransactions {
         TransactionTranscript transcript = turn.transcript;
         LeaderTransaction transaction = round.begin(transcript.seed(), transcript.memory());
         if (round.size() > 0 || replica.position().sequence() != turn.readSequence) {
-            // otherwise its reads are still current
+            // Other transactions have written since this one read, so replay its statements to check that the results
+            // are unchanged.
             try {
                 transcript.replay(transaction);
             } catch (SqlFailure e) {

@@ -4,11 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The Raft term in which a database accepts writes on this member. It is set some time after the election, once the
- * database has applied all earlier entries. Thread-safe.
+ * The Raft term in which this member, as the leader, accepts writes to an SQL database. The term is set only after the
+ * database has applied all entries from before the election. Thread-safe.
  */
 final class LeadingTerm {
-    /** The polling interval. A database is not notified if leadership is lost before its term was set. */
+    /**
+     * The interval at which a waiting write rechecks that this member is still the leader. Polling is needed because
+     * nothing signals a loss of leadership before the database has started to accept writes.
+     */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private volatile long term;
@@ -23,14 +26,18 @@ final class LeadingTerm {
         notifyAll();
     }
 
-    /** Waits until a term is set, {@code coming} returns false, or {@code nanosMax} has passed. */
+    /**
+     * Waits up to {@code nanosMax} nanoseconds until the database accepts writes on this member.
+     *
+     * @param coming whether writes are still expected to be accepted soon; the wait ends when it returns false
+     */
     void await(BooleanSupplier coming, long nanosMax) throws SqlFailure {
         for (long waited = 0; term == 0 && waited < nanosMax && coming.getAsBoolean(); waited += POLL_NANOS) {
             pause();
         }
     }
 
-    @SuppressWarnings("WaitNotInLoop") // the caller loops, so that it can poll without this lock
+    @SuppressWarnings("WaitNotInLoop") // the loop is in await(), which polls its condition without holding this lock
     private synchronized void pause() throws SqlFailure {
         try {
             if (term == 0) {

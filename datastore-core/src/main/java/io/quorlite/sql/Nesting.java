@@ -8,20 +8,26 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * An estimate of how deeply SQLite recurses for an SQL string, made from its tokens. A level takes about 800 bytes of native stack.
+ * An estimate of how deeply SQLite's native code recurses for an SQL string, made from its tokens and used to prevent
+ * stack overflows. One level takes about 800 bytes of native stack.
  *
- * @param levels at least the depth of its expressions and subqueries, with common table expressions and generated columns substituted
- * @param dependsOnData whether it uses something that recurses over values, such as a pattern or a JSON document
- * @param writes whether it has a word that starts a change of rows
- * @param names its words, names and strings, in lower case
+ * @param levels an upper bound for the depth of the string's expressions and subqueries, after common table expressions
+ *     and generated columns are expanded
+ * @param dependsOnData whether the depth cannot be determined from the string, for example because it uses LIKE or a
+ *     JSON function, which recurse over values
+ * @param writes whether the string contains INSERT, REPLACE, UPDATE or DELETE
+ * @param names all keywords, identifiers and string literals in the string, in lower case
  */
 record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> names) {
-    /** SQLite's own limit for one expression. */
+    /** SQLite's limit on the depth of one expression tree ({@code SQLITE_MAX_EXPR_DEPTH}). */
     private static final int EXPRESSION_LEVELS_MAX = 1_000;
 
     private static final int SELECT_LEVELS = 3;
 
-    /** The planner recurses over the columns of an index, of which there are at most 2,000. */
+    /**
+     * The number of commas in an SQL string that count as one level of recursion. Column lists need stack too, because
+     * SQLite's query planner recurses over the columns of an index, of which there are at most 2,000.
+     */
     private static final int COMMAS_PER_LEVEL = 8;
 
     private static final int COMMAS_MAX = 2_000;
@@ -38,15 +44,21 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
         return new Scanner(sql).scan();
     }
 
-    /** A comma-separated list: the statement, or a part of it in parentheses. */
+    /**
+     * The nesting depth computed so far for one pair of parentheses in an SQL string, or for the whole string. Commas
+     * separate its content into items.
+     */
     private static final class Group {
-        /** Whether it follows {@code AS}, so that SQLite may substitute it into another expression. */
+        /**
+         * Whether these parentheses follow {@code AS}, as in a common table expression or generated column. SQLite may
+         * expand such content inside another expression, so its depth adds to that of every item.
+         */
         final boolean substituted;
 
-        int operators; // of the current item
-        int inner; // levels of the deepest group in the current item
-        int deepest; // of the earlier items
-        int shared; // levels that apply to every item
+        int operators; // the number of operators in the current comma-separated item
+        int inner; // the depth of the deepest parentheses in the current item
+        int deepest; // the greatest depth among the finished items
+        int shared; // depth that is added to every item, such as for a SELECT
 
         Group(boolean substituted) {
             this.substituted = substituted;
@@ -65,10 +77,16 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
     }
 
     private static final class Scanner {
-        /** Longer tokens are not copied. */
+        /**
+         * The maximum length of a token that is collected as a name. An SQL string with a longer token is treated as
+         * having an unknown depth.
+         */
         private static final int NAME_LENGTH_MAX = 256;
 
-        /** SQLite's parser rejects a statement before it reaches this many open parentheses. */
+        /**
+         * The number of open parentheses at which scanning stops. SQLite's parser rejects a statement before it reaches
+         * this depth.
+         */
         private static final int GROUPS_MAX = 100_000;
 
         private static final int NAMES_MAX = 10_000;
@@ -122,15 +140,18 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
             group.operators += secondHalf ? 0 : 1;
         }
 
-        /** Records the current token. Returns it in lower case if it is an unquoted word, otherwise an empty string. */
+        /**
+         * Adds the current token to the set of names, and counts its effect on the nesting depth if it is a keyword.
+         * Returns the token in lower case if it is an unquoted word, otherwise an empty string.
+         */
         private String word(char first) {
             if (tokens.end() - tokens.start() > NAME_LENGTH_MAX) {
-                dependsOnData = true; // it may be a name that is missing from the set
+                dependsOnData = true; // assume the worst, since this name is not collected
                 return "";
             }
             String name = tokens.name().toLowerCase(Locale.ROOT);
             if (names.size() >= NAMES_MAX) {
-                dependsOnData = true; // the names are incomplete
+                dependsOnData = true; // assume the worst, since further names are not collected
             } else if (names.add(name)) {
                 dependsOnData |= isRecursive(name);
             }

@@ -24,11 +24,11 @@ public final class OfflineApplier implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /**
-     * Opens the databases.
+     * Opens the SQL databases of a stopped member.
      *
      * @param directory the directory that contains the databases
-     * @param expectedCounts the number of commit groups that each database should have applied at {@code index}, by database
-     *     id
+     * @param expectedCounts the number of commit groups that each database should have applied at log index
+     *     {@code index}, by database id
      */
     public OfflineApplier(Path directory, Map<Long, Long> expectedCounts, long index) throws IOException {
         this.expectedCounts = expectedCounts;
@@ -47,8 +47,8 @@ public final class OfflineApplier implements AutoCloseable {
     }
 
     /**
-     * Returns the log index up to which all databases are complete. It is the constructor's {@code index} if none is
-     * lagging.
+     * Returns the log index up to which all SQL databases had applied the log when they were opened. The caller must
+     * pass all later entries to {@link #apply}.
      */
     public long completeIndex() {
         return completeIndex;
@@ -74,8 +74,8 @@ public final class OfflineApplier implements AutoCloseable {
     }
 
     /**
-     * Returns, by database id, the number of applied commit groups of each database in which it differs from the
-     * expected number. Omits databases that have applied none.
+     * Returns the databases whose number of applied commit groups differs from the count expected in the constructor,
+     * as a map from database id to actual count. Omits databases that have applied none.
      */
     public SortedMap<Long, Long> mismatchedCounts() {
         SortedMap<Long, Long> miscounted = new TreeMap<>();

@@ -11,23 +11,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit group that the leader is building: finished transactions and at most one open transaction, all within one
- * SQLite transaction. It is committed locally once its log entry is committed, and otherwise rolled back. Not
- * thread-safe.
+ * The commit group that the leader is building: client transactions that will share one Raft log entry. It holds the
+ * finished transactions and at most one running transaction, all within one SQLite transaction. That SQLite transaction
+ * is committed once the log entry is committed, and otherwise rolled back. Not thread-safe.
  */
 final class OpenCommitGroup {
     static final int TRANSACTIONS_MAX = 256;
     static final long BYTES_MAX = 1 << 20;
 
     /**
-     * The maximum number of transactions that may join the group and change nothing, since they delay the finished
-     * ones.
+     * The number of transactions that end without changes after which a commit group admits no more. Such transactions
+     * add nothing to the group's size, but delay the commit of those that are already waiting in it.
      */
     static final int EMPTY_TRANSACTIONS_MAX = 32;
 
     /**
-     * The execution time after which the group admits no more transactions, since interrupting one of them replays the
-     * whole group.
+     * The total statement execution time after which a commit group admits no more transactions. This limits the work
+     * to redo: interrupting a statement rolls back the shared SQLite transaction, and all of the group's transactions
+     * must then be replayed.
      */
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -61,7 +62,7 @@ final class OpenCommitGroup {
     }
 
     /**
-     * Begins a commit group on top of {@code base}.
+     * Begins a commit group, and its SQLite transaction, on a database that has applied the log up to {@code base}.
      *
      * @param withoutKeys whether foreign keys are not enforced; such a group holds only one transaction
      */
@@ -171,8 +172,8 @@ final class OpenCommitGroup {
     }
 
     /**
-     * Replays the whole group after SQLite has, or may have, rolled it back. An interrupted statement rolls back the
-     * work of all transactions in the group.
+     * Restores the group's SQLite transaction by rolling back and rerunning the recorded statements of all its client
+     * transactions. Needed after a failed or interrupted statement, for which SQLite may have rolled back everything.
      */
     void rebuild() {
         if (writer.isDiscarding()) {
@@ -201,7 +202,10 @@ final class OpenCommitGroup {
         }
     }
 
-    /** A failure to rebuild the commit group after a rollback. Nothing of the group was proposed, so it can be discarded. */
+    /**
+     * Thrown if the leader cannot rerun the open commit group's statements, with the same results, after an SQLite
+     * rollback. The group has not been proposed to Raft yet, so it is safe to discard.
+     */
     static final class ReplayException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

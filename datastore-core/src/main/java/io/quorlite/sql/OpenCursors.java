@@ -21,12 +21,13 @@ final class OpenCursors {
     }
 
     /**
-     * The remaining rows of a cursor.
+     * The rows of a result set that the client has not fetched yet.
      *
      * @param rows the buffered rows, which come first
      * @param unread the rows not yet read from SQLite; null if there are none
      * @param ofTransaction whether the cursor closes with the current transaction
-     * @param bytes the heap size of all rows in the list that {@code rows} is a view of
+     * @param bytes the heap size of all rows that were buffered; {@code rows} is a sublist, so rows already fetched
+     *     stay in memory too
      */
     private record Cursor(
             List<@Nullable Object[]> rows, @Nullable UnreadRows unread, boolean ofTransaction, long bytes) {
@@ -118,7 +119,8 @@ final class OpenCursors {
     }
 
     /**
-     * Keeps fully buffered cursors open beyond their transaction, which ended before the client received any result.
+     * Detaches the fully buffered cursors from their transaction, so that they stay open after it ends. Used if one
+     * request began and ended the transaction, so that the client has had no chance to read the results.
      */
     void outliveTransaction() {
         open.replaceAll((cursor, rest) -> rest.unread == null ? new Cursor(rest.rows, null, false, rest.bytes) : rest);

@@ -30,9 +30,10 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler turns
 
     /**
      * Opens the database file, creating it if it is missing. A corrupt file is replaced by an empty one, to be rebuilt
-     * from the log or a snapshot. The corrupt file is kept next to it, because a single-node cluster has no other copy.
+     * from the log or a snapshot. The corrupt file is renamed instead of deleted, because a single-node cluster has no
+     * other copy.
      *
-     * @param length receives the file's length; see {@link SqlReplica#setSizeListener}
+     * @param length called with the database's size in bytes, now and after each commit
      */
     static OpenDatabase open(
             Path file,
@@ -53,7 +54,8 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler turns
         try {
             replica.writer().limitStatements(surroundings.statementNanosMax());
             replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, surroundings.room()));
-            // A write needs a statement journal, and CREATE INDEX sorts its table. Both must work even at the quota.
+            // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
+            // journal, and CREATE INDEX sorts its whole table; both must work even when the quota is reached.
             AtomicLong committed = new AtomicLong();
             replica.writer()
                     .limits()

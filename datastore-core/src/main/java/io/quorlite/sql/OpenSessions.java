@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open sessions of a database. Ends transactions and cursors that clients leave idle, because they prevent the WAL
- * from being reset, so that it grows without limit, and keep the database open. Thread-safe.
+ * The registry of an SQL database's open client sessions. Ends transactions and cursors that clients leave idle: they
+ * would keep the database file open, and make the WAL grow without limit because SQLite cannot reset it. Thread-safe.
  */
 final class OpenSessions implements AutoCloseable {
     /** The idle timeout of a transaction or cursor. */
@@ -86,7 +86,10 @@ final class OpenSessions implements AutoCloseable {
         return memory;
     }
 
-    /** Replaces the limit for sessions that open later, so that a test can reach it with little data. */
+    /**
+     * Replaces the heap limit that is shared by the sessions opened from now on. For tests, so that they can reach the
+     * limit with little data.
+     */
     void setMemory(SessionMemory limit) {
         memory = limit;
     }

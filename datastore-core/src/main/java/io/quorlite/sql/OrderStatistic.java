@@ -7,11 +7,12 @@ import org.sqlite.Function;
 import org.sqlite.core.Codes;
 
 /**
- * The aggregates {@code mode}, {@code lower_quartile} and {@code upper_quartile}, with the results of the JDBC driver's native versions. Those recurse
- * through an unbalanced tree, one level for each row of sorted input. The driver clones this object for each group.
+ * A Java implementation of the SQL aggregate functions {@code mode}, {@code lower_quartile} and {@code upper_quartile}.
+ * It gives the same results as sqlite-jdbc's native versions, which can overflow the stack: they recurse through an
+ * unbalanced tree, one level for each row of sorted input. sqlite-jdbc clones this object for each GROUP BY group.
  */
 final class OrderStatistic extends Function.Aggregate {
-    /** The statistic, by its SQL name. */
+    /** The SQL aggregate function to compute. Each constant's name, in lower case, is the function's name. */
     enum Kind {
         MODE,
         LOWER_QUARTILE,
@@ -25,12 +26,15 @@ final class OrderStatistic extends Function.Aggregate {
     private final PlainSqlite sqlite;
     private final DeterministicContext circumstances;
 
-    /** Integers, or reals in an encoding that has the same order. */
+    /** The aggregated values so far: integers, or doubles encoded as longs that sort in the same order. */
     private long[] values = NONE;
 
     private int count;
 
-    /** Whether the values are reals. The type of the first value decides, as in the native versions. */
+    /**
+     * Whether the aggregated values are treated as doubles instead of integers. The type of the first value decides, as
+     * in sqlite-jdbc's native implementation.
+     */
     private boolean real;
 
     OrderStatistic(Kind kind, PlainSqlite sqlite, DeterministicContext circumstances) {
@@ -74,7 +78,10 @@ final class OrderStatistic extends Function.Aggregate {
         circumstances.release((long) count * Long.BYTES);
     }
 
-    /** Converts between the bits of a real and a number that sorts like the real, in either direction. */
+    /**
+     * Converts the raw bits of a double to a long that sorts in the same order as the double. The conversion is its own
+     * inverse.
+     */
     private static long ordered(long bits) {
         return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
     }
@@ -98,7 +105,7 @@ final class OrderStatistic extends Function.Aggregate {
         }
     }
 
-    /** Returns null if several values are the most frequent. */
+    /** Returns the most frequent of the sorted values, or null if there is a tie. */
     private @Nullable Number mode() {
         Number best = null;
         int bestRun = 0;
@@ -117,7 +124,10 @@ final class OrderStatistic extends Function.Aggregate {
         return best;
     }
 
-    /** Returns the value at that position, or the mean of two values if the position is between them. */
+    /**
+     * Returns the value {@code quarters}/4 of the way through the sorted values, or the mean of two adjacent values if
+     * that point falls between them.
+     */
     private Number quartile(int quarters) {
         long position = (long) count * quarters;
         long upper = values[(int) (position / 4)];
@@ -135,7 +145,10 @@ final class OrderStatistic extends Function.Aggregate {
         return truncated(value);
     }
 
-    /** Keeps the low 32 bits, as the native versions do: entries that version 0.2 wrote must give the same results. */
+    /**
+     * Truncates an integer result to 32 bits, as sqlite-jdbc's native aggregates do. Quorlite 0.2 used those, and its
+     * log entries must still give the same results.
+     */
     private static long truncated(long value) {
         return (int) value;
     }

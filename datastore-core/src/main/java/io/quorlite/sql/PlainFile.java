@@ -10,7 +10,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts a copy of a database into an ordinary SQLite file, without replication metadata. */
+/**
+ * Converts a copy of a replicated SQL database into an ordinary SQLite file, by removing Quorlite's internal tables.
+ */
 final class PlainFile {
     private PlainFile() {}
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an empty in-memory database, used to evaluate SQLite's built-in functions without our overrides. Not
- * thread-safe.
+ * A connection to an empty in-memory SQLite database, on which the original built-in functions can be called. The other
+ * connections have deterministic replacements for them; see {@link SqlFunctions}. Not thread-safe.
  */
 final class PlainSqlite implements AutoCloseable {
     private final Connection connection;

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 record Pragma(String name, @Nullable String argument) {
     /** How a pragma is handled. */
     enum Handling {
-        /** Runs as a query on any connection. */
+        /** The pragma only reads, and runs as a query on any connection. */
         READ,
-        /** Changes the database, and is replicated. */
+        /** The pragma changes the database, and is replicated like any write. */
         WRITE,
-        /** Is accepted and ignored: it only tunes performance or lock waits. */
+        /** The pragma is accepted but ignored, because it only tunes performance or lock waits. */
         NOTHING,
-        /** Assigns a fixed setting. It is ignored if it would change nothing, and otherwise rejected. */
+        /**
+         * The pragma assigns a setting that must be the same on all members. It is ignored if it would change nothing,
+         * and otherwise rejected.
+         */
         SETTING
     }
 
@@ -56,8 +59,9 @@ record Pragma(String name, @Nullable String argument) {
     private static final Set<String> WRITES = Set.of("application_id", "defer_foreign_keys", "user_version");
 
     /**
-     * Pragmas whose assignments are ignored: clients never wait for SQLite's locks, each member does its own tuning,
-     * and ANALYZE gathers statistics.
+     * Pragmas that are accepted but have no effect. Lock timeouts are irrelevant, because clients never wait for
+     * SQLite's locks. Each member chooses its own performance settings. Clients run ANALYZE instead of
+     * {@code PRAGMA optimize}.
      */
     private static final Set<String> IGNORED = Set.of(
             "analysis_limit",
@@ -94,8 +98,8 @@ record Pragma(String name, @Nullable String argument) {
             "writable_schema");
 
     /**
-     * Settings for which any value is accepted and ignored: SQLite ignores them for an existing database, or the Raft
-     * log makes them irrelevant.
+     * Settings that a client may assign any value, without effect. Either SQLite ignores them for an existing database
+     * (such as {@code page_size}), or replication makes them irrelevant (such as {@code synchronous}).
      */
     private static final Set<String> IGNORED_SETTINGS =
             Set.of("auto_vacuum", "encoding", "journal_mode", "locking_mode", "page_size", "synchronous");

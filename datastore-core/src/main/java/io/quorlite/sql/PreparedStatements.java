@@ -27,8 +27,8 @@ final class PreparedStatements {
     private static final int CACHED_LENGTH_MAX = 16 << 10;
 
     /**
-     * A placeholder that stops sqlite-jdbc from fetching the column names for every result set. Its copy of them is
-     * never used.
+     * An empty array that is set as a result set's column names, so that sqlite-jdbc does not fetch the names from
+     * SQLite on each execution. This class caches the column names itself.
      */
     private static final String[] NAMES_KNOWN = {};
 
@@ -48,7 +48,8 @@ final class PreparedStatements {
         final boolean cacheable;
         private List<Column> columns = List.of();
         private long schema = ChangeCounter.UNKNOWN; // the schema version for which the columns are valid
-        private @Nullable CoreResultSet resultSet; // sqlite-jdbc reuses one for each statement
+        // sqlite-jdbc returns the same object for every execution of a statement
+        private @Nullable CoreResultSet resultSet;
 
         Prepared(String sql, PreparedStatement statement) throws SQLException {
             this.sql = sql;
@@ -94,7 +95,8 @@ final class PreparedStatements {
     }
 
     /**
-     * Sets the schema version that statements see from now on.
+     * Sets the current version of the database schema. Column metadata that was cached under another version is fetched
+     * again.
      *
      * @param number the version, or {@link ChangeCounter#UNKNOWN} to bypass cached column metadata
      */

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads resource usage from Linux's {@code /proc}; every figure is 0 on other systems. SQLite cannot report it: the driver's build has no memory
+ * Reads this process's memory and temporary file usage from Linux's {@code /proc}; every value is 0 on other systems.
+ * Used to limit SQL statements, because SQLite cannot report this usage: sqlite-jdbc is built without memory
  * statistics, and temporary files are unlinked as soon as they are open.
  */
 final class ProcessUsage {
@@ -51,7 +52,10 @@ final class ProcessUsage {
         }
     }
 
-    /** Returns a lower bound of the memory outside the Java heap: a part of the heap may not be resident. */
+    /**
+     * Returns a lower bound of the bytes that this process uses outside the Java heap: its resident and swapped
+     * anonymous memory minus the whole committed heap, even though part of the heap may not be resident.
+     */
     static long nativeBytes() {
         String status = read(PROC.resolve("self/status"));
         long anonymousBytes = (field(status, "RssAnon:") + field(status, "VmSwap:")) << 10;

@@ -32,7 +32,10 @@ enum PureMath {
     TAN(StrictMath::tan),
     TANH(StrictMath::tanh);
 
-    /** The threshold above which adding 1 to the square of a value, or subtracting it, is lost to rounding. */
+    /**
+     * The value of |x| above which x * x + 1 and x * x - 1 round to x * x, so that {@code asinh} and {@code acosh}
+     * can be computed as log(2|x|).
+     */
     private static final double LARGE = 0x1p28;
 
     private static final double LN_2 = StrictMath.log(2);

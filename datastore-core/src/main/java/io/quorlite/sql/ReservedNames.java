@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reserved names of internal objects, which clients can neither use nor see. Migration tools assume that they own every
- * table: they would drop the table with the applied position, or reject the database as not empty.
+ * Hides Quorlite's internal tables and views, whose names start with {@code _quorlite}, and keeps clients from using
+ * such names. Schema migration tools assume that they own every table: they would drop the table that stores the
+ * applied log index, or reject the database as not empty.
  *
  * <p>SQLite cannot filter its schema table. Each connection therefore has filtered views of it, and queries are
  * rewritten to use those.
@@ -38,7 +39,10 @@ final class ReservedNames {
 
     private ReservedNames() {}
 
-    /** Creates the filtered views as temporary objects of this connection. */
+    /**
+     * Creates temporary views on {@code connection} that show SQLite's schema tables without Quorlite's internal
+     * objects.
+     */
     static void createViews(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate(
@@ -47,29 +51,30 @@ final class ReservedNames {
                     "CREATE TEMP VIEW " + TEMP_SCHEMA + " AS SELECT * FROM sqlite_temp_schema" + NOT_RESERVED);
             statement.executeUpdate(
                     "CREATE TEMP VIEW " + TABLES + " AS SELECT * FROM pragma_table_list" + NOT_RESERVED);
-            // Hide the path: opening and closing the file elsewhere in this process would release SQLite's POSIX locks.
+            // Hide the database file's path. If an application in this process opened and closed that file, the close
+            // would release SQLite's POSIX locks on it.
             statement.executeUpdate("CREATE TEMP VIEW " + DATABASES
                     + " AS SELECT seq, name, '' AS file FROM pragma_database_list WHERE name = 'main'");
         }
     }
 
     /**
-     * Rewrites a {@code PRAGMA} that lists tables or databases as a query of its filtered view. Returns any other
-     * unchanged.
+     * Rewrites {@code PRAGMA table_list} or {@code PRAGMA database_list} as a query of a view that hides Quorlite's
+     * internal objects. Returns any other pragma unchanged.
      */
     static String rewrite(String sql, String pragma) {
         String view = PRAGMAS.get(pragma);
         return view == null ? sql : "SELECT * FROM " + view;
     }
 
-    /** Rejects a statement that uses a reserved name as an identifier. */
+    /** Throws if a statement uses an identifier that starts with the reserved prefix {@code _quorlite}. */
     static void reject(String sql) throws SqlFailure {
         reject(sql, false);
     }
 
     /**
-     * Rejects a statement that has a reserved name as an identifier or a string literal. For writes, in which SQLite
-     * accepts a string as a name.
+     * Throws if a statement has an identifier or string literal that starts with the reserved prefix {@code _quorlite}.
+     * Used for write statements, in which SQLite also accepts a string literal as a table name.
      */
     static void rejectIncludingLiterals(String sql) throws SqlFailure {
         reject(sql, true);
@@ -88,7 +93,7 @@ final class ReservedNames {
         }
     }
 
-    /** Rejects a reserved name, given without quotes. */
+    /** Throws if an unquoted name starts with the reserved prefix {@code _quorlite}. */
     static void rejectName(String name) throws SqlFailure {
         if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
             throw SqlFailure.refused("the name prefix " + PREFIX
@@ -98,8 +103,8 @@ final class ReservedNames {
     }
 
     /**
-     * Rewrites a query to read the filtered views instead of SQLite's schema tables. Returns it unchanged if it names
-     * none of them.
+     * Rewrites a query so that, instead of SQLite's schema tables, it reads views that hide Quorlite's internal
+     * objects. Returns the query unchanged if it names no schema table.
      */
     static String rewrite(String sql) {
         String lower = sql.toLowerCase(Locale.ROOT);

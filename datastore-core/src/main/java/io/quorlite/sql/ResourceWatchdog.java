@@ -13,13 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Interrupts clients' statements if, together, they take too much native memory or write too much to temporary files. It samples the whole process,
- * and interrupts only the statements whose threads are adding to the usage. A statement that ends within one interval is never sampled.
+ * Interrupts clients' SQL statements if, together, they take too much native memory or write too much to temporary
+ * files. It samples the whole process every 20 ms, and interrupts only the statements whose threads are adding to the
+ * usage. A statement that ends within one such interval is never sampled.
  *
- * <p>Thread-safe. Has a thread only while clients run statements.
+ * <p>Thread-safe. Its thread runs only while clients run statements.
  */
 final class ResourceWatchdog {
-    /** Half the heap's size, between 256 MiB and 1 GiB. */
+    /**
+     * The limit on the native memory that all running SQL statements may allocate together: half the maximum heap size,
+     * but between 256 MiB and 1 GiB.
+     */
     static final long NATIVE_BYTES_MAX =
             Math.max(256L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 2));
 
@@ -28,16 +32,21 @@ final class ResourceWatchdog {
     private static final Logger log = LoggerFactory.getLogger(ResourceWatchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The number of intervals without a statement after which a connection is no longer watched. */
+    /** The number of sampling intervals without a statement after which an SQLite connection is no longer monitored. */
     private static final int IDLE_INTERVALS = 100;
 
-    /** Temporary files are measured each time statements have written this many bytes. */
+    /**
+     * The bytes that running statements must write before the total size of SQLite's temporary files is measured again.
+     */
     private static final long SCAN_AFTER_BYTES = 4 << 20;
 
     /** The pause after measuring temporary files, as a multiple of the time that the measurement took. */
     private static final int SCAN_PAUSE_FACTOR = 4;
 
-    /** A thread with fewer page faults in an interval is not the cause of any growth. */
+    /**
+     * The minimum number of page faults per sampling interval for a statement's thread to be blamed for growing native
+     * memory.
+     */
     private static final long FAULTS_MIN = 4;
 
     private final Set<StatementLimits> connections = new HashSet<>(); // guarded by this, as is the next field
@@ -48,7 +57,7 @@ final class ResourceWatchdog {
     private long unscannedBytes;
     private long nextScanNanos = System.nanoTime();
 
-    /** The usage of a statement that was running at the previous interval. */
+    /** The resource counters of one running statement, kept from one sampling interval to the next. */
     private static final class Sample {
         final StatementLimits limits;
         final StatementLimits.Run run;
@@ -64,7 +73,10 @@ final class ResourceWatchdog {
             this.run = run;
         }
 
-        /** Returns how many bytes the statement has written since the previous call. */
+        /**
+         * Updates this sample from the counters of the statement's thread, and returns how many bytes that thread has
+         * written since the previous call.
+         */
         long measure(long nativeBytes) {
             long faultsNow = run.task.pageFaults();
             long writtenNow = run.task.writtenBytes();
@@ -81,7 +93,10 @@ final class ResourceWatchdog {
 
     private ResourceWatchdog() {}
 
-    /** Watches a connection until it has been idle for a while. */
+    /**
+     * Starts monitoring the statements of an SQLite connection, and starts the watchdog thread if necessary. Monitoring
+     * ends after the connection has been idle for {@link #IDLE_INTERVALS} sampling intervals.
+     */
     synchronized void watch(StatementLimits connection) {
         connections.add(connection);
         if (!running) {

@@ -23,7 +23,8 @@ final class ResultRowReader {
     private static final byte[] EMPTY = {};
 
     /**
-     * A BLOB above this size is charged twice, as all TEXT values are, because the response needs another copy of it.
+     * The size above which a BLOB counts twice against the session's memory limit, as every TEXT value does, because
+     * the response to the client needs another copy of it.
      */
     private static final int LARGE_BLOB_BYTES = 1 << 20;
 
@@ -52,8 +53,8 @@ final class ResultRowReader {
     /**
      * Returns a statement's result columns, or an empty list if it has no result set.
      *
-     * @param constraints the source of nullability and auto-increment; null before the statement has run, when
-     *     sqlite-jdbc does not know them
+     * @param constraints supplies each column's nullability and auto-increment flag; null if the statement has not run
+     *     yet, because sqlite-jdbc provides them only afterwards
      */
     static List<Column> columns(SafeStmtPtr statement, @Nullable ResultSetMetaData constraints) throws SQLException {
         int count = statement.safeRunInt((db, pointer) -> db.column_count(pointer));

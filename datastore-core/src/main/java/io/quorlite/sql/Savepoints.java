@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The savepoint stack of a transaction that was started by {@code SAVEPOINT}, and so commits when its outermost
- * savepoint is released. Not thread-safe.
+ * The savepoint stack of a transaction that was started by {@code SAVEPOINT} instead of {@code BEGIN}. As in SQLite,
+ * such a transaction commits when its outermost savepoint is released. Not thread-safe.
  */
 final class Savepoints {
-    private static final int TOKENS_MAX = 5; // ROLLBACK TRANSACTION TO SAVEPOINT name
+    private static final int TOKENS_MAX = 5; // the longest form is ROLLBACK TRANSACTION TO SAVEPOINT name
 
     private final List<String> names = new ArrayList<>();
 

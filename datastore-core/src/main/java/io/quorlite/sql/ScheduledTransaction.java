@@ -6,62 +6,93 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduling state of a client's transaction that holds or waits for the write lock. One thread at a time runs it;
- * the fields that other threads read are guarded by the lock of {@link WriteScheduler}.
+ * The state that {@link WriteScheduler} keeps for a client's transaction that holds or waits for the database's write
+ * lock. The scheduler may <i>preempt</i> the transaction: roll it back so that others can run, and replay its
+ * statements on the client's next call. One thread at a time runs the transaction; the fields that other threads read
+ * are guarded by the scheduler's lock.
  */
 final class ScheduledTransaction {
-    /** How long a client may be idle in its transaction while other transactions wait, before it is preempted. */
+    /**
+     * How long a client may hold the write lock without making a call while other transactions wait. Its transaction is
+     * then preempted: rolled back, and replayed on the client's next call.
+     */
     static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
-     * The idle limit for a transaction whose client has seen an inserted rowid, which a replay after other inserts
-     * would change, or whose client recently had a conflict.
+     * A longer time for which an idle client may keep the write lock while others wait. It applies if rolling the
+     * transaction back and replaying it later would probably cause a conflict: the client has seen a rowid that it
+     * inserted, or recently had a conflict.
      */
     static final long LONG_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The idle limit after {@code BEGIN IMMEDIATE}, and the upper bound of all idle limits. */
+    /**
+     * The longest time for which an idle client may keep the write lock while others wait. Transactions started with
+     * {@code BEGIN IMMEDIATE} get this limit.
+     */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * After a call that takes longer than this, a client may be idle for {@link #COSTLY_IDLE_FACTOR} times the call's duration,
-     * because a replay would be expensive.
+     * The duration above which a call makes its transaction expensive to roll back and replay. The client may then keep
+     * the write lock while idle for {@link #COSTLY_IDLE_FACTOR} times that call's duration.
      */
     static final long COSTLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int COSTLY_IDLE_FACTOR = 10;
 
-    /** The client pause above which it pays to preempt its transaction right after each call. */
+    /**
+     * If a client paused longer than this between its last two calls, its transaction may give up the write lock right
+     * after each call and be replayed later. Below this, waiting for the client is cheaper.
+     */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(150);
 
-    /** A sequence number that no commit group has. */
+    /**
+     * A value for {@link #readSequence} and {@link #baseSequence} that means "not set". No commit group has this
+     * sequence number.
+     */
     static final long NO_SEQUENCE = -1;
 
     final TransactionTranscript transcript;
 
-    /** The sequence number of the last commit group visible to all reads so far, or {@link #NO_SEQUENCE}. */
+    /**
+     * The database version on which this transaction's reads so far were made, as the sequence number of the last
+     * applied commit group. If that version is still current at the first write, the reads need no validation.
+     * {@link #NO_SEQUENCE} if unknown.
+     */
     long readSequence = NO_SEQUENCE;
 
-    /** Awaited before reporting the end of a transaction that has no log entry; null if stale reads are acceptable. */
+    /**
+     * The read barrier that confirms this member's leadership if the transaction ends without writing a log entry, so
+     * that its reads are linearizable. Null if stale reads are acceptable.
+     */
     @Nullable ReadBarrier barrier;
 
-    /** For a transaction that ended without a log entry, the sequence number of the last commit group before it. */
+    /**
+     * The database version that this transaction read, as a commit group's sequence number. Set only if the transaction
+     * ended without writing a log entry, to detect afterwards whether another leader had changed the database.
+     */
     long baseSequence = NO_SEQUENCE;
 
     /** Signalled when something that this transaction waits for may have changed. */
     final Condition wakeUp;
 
-    /** Whether this transaction's waiting thread periodically checks if the lock holder should be preempted. */
+    /**
+     * Whether the thread that waits for this transaction also has the job of checking periodically if the holder of the
+     * write lock has been idle too long. There is no timer thread for that.
+     */
     boolean watches;
 
     /**
-     * The transaction on the write connection; null before it gets the write lock, while it is preempted, and after it
-     * ends.
+     * This transaction's running state on the SQLite write connection. Null before it gets the write lock, while it is
+     * rolled back to let others run (preempted), and after it ends.
      */
     @Nullable LeaderTransaction transaction;
 
-    /** The fate of the uncommitted transactions whose changes this one had seen when it was preempted. */
+    /**
+     * Whether other transactions' uncommitted changes, which this transaction may have read before it lost the write
+     * lock by preemption, were committed in the end.
+     */
     enum Seen {
-        /** They were committed, or there were none. */
+        /** All changes that this transaction may have read are committed. */
         KEPT,
         UNDECIDED,
         LOST
@@ -72,16 +103,24 @@ final class ScheduledTransaction {
     /** The reason why the transaction was aborted; null if it was not. */
     @Nullable SqlFailure abortReason;
 
-    /** Whether the transaction needs a commit group of its own. */
+    /**
+     * Whether the transaction must be the only one in its commit group (and log entry), because it defers constraints
+     * or disables foreign keys.
+     */
     boolean exclusive;
 
     /** Whether foreign keys are not enforced in the transaction. */
     boolean foreignKeysOff;
 
-    /** How long the client may be idle before waiting transactions preempt this one. */
+    /**
+     * How long the client may keep the write lock without making a call, while other transactions wait for that lock.
+     */
     long idleLimitNanos = IDLE_NANOS;
 
-    /** Whether the current call is the last, so that the transaction ends even if the call fails. */
+    /**
+     * Whether the client's current call is the transaction's last (a commit, a rollback or an auto-commit statement),
+     * so that the transaction ends even if the call fails.
+     */
     boolean endsWithFailure;
 
     /** Whether the current call is a commit or rollback, whose wait for the write lock cannot be cancelled. */
@@ -91,12 +130,15 @@ final class ScheduledTransaction {
     boolean cancelled;
 
     /**
-     * Whether the statement was interrupted so that the commit group can be proposed. It reruns afterwards, unnoticed
-     * by the client.
+     * Whether the scheduler has interrupted this transaction's running statement, because finished transactions of the
+     * same commit group were waiting to be replicated. The statement is rerun afterwards, unnoticed by the client.
      */
     boolean preempted;
 
-    /** Whether the client or a constraint has ended the transaction. */
+    /**
+     * Whether the transaction has ended, by the client's commit or rollback or by a constraint violation that rolled it
+     * back.
+     */
     boolean ended;
 
     /** Whether the transaction ended with changes to replicate. */
@@ -119,7 +161,10 @@ final class ScheduledTransaction {
         this.memory = transcript.memory();
     }
 
-    /** Links this transaction to its client's history. Must be called before the first statement. */
+    /**
+     * Attaches the record of the client's recent pauses and conflicts, and lets this transaction keep the write lock
+     * longer if the client recently had a conflict. Must be called before the first statement.
+     */
     void follow(ClientHistory former) {
         history = former;
         if (former.nextIsContended()) {
@@ -134,7 +179,10 @@ final class ScheduledTransaction {
         }
     }
 
-    /** Records a failure that is reported to the client. */
+    /**
+     * Notes that {@code failure} is being reported to the client. After a conflict, the client's next transactions may
+     * keep the write lock longer.
+     */
     void failed(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.CONFLICT) {
             history.recordConflict();
@@ -150,7 +198,7 @@ final class ScheduledTransaction {
         }
     }
 
-    /** Raises the idle limit to at least {@code nanos}. */
+    /** Lets the client keep the write lock for at least {@code nanos} while it is idle and other transactions wait. */
     void allowIdle(long nanos) {
         idleLimitNanos = Math.max(idleLimitNanos, nanos);
     }
@@ -160,16 +208,16 @@ final class ScheduledTransaction {
     }
 
     /**
-     * Returns whether the transaction has been idle long enough to be preempted. The limit is at least the time that a
-     * replay would take.
+     * Returns whether the client has been idle so long that its transaction should be rolled back to let waiting ones
+     * run. The client may always be idle for as long as replaying the transaction would take.
      */
     boolean isIdleTooLong() {
         return idleNanos() >= Math.max(idleLimitNanos, replayNanos);
     }
 
     /**
-     * Returns whether to preempt the transaction right after a call, because its client's last pause was longer than a
-     * replay would take.
+     * Returns whether this transaction should give up the write lock right after each call, and be replayed on the
+     * next. That is cheaper than waiting if the client's last pause between calls was longer than a replay would take.
      */
     boolean isSlow() {
         return idleLimitNanos == IDLE_NANOS

@@ -22,7 +22,8 @@ final class SeededRandom {
     }
 
     /**
-     * Returns the generator for a query in a transaction. Queries are not replicated, so they use a separate sequence.
+     * Returns the generator for a read-only statement in a transaction. Such statements run only on one member, so they
+     * must not share a sequence with the replicated write statements.
      */
     static SeededRandom ofQuery(long seed, int ordinal) {
         return ofStatement(~seed, ordinal);

@@ -3,15 +3,19 @@ package io.quorlite.sql;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the heap that all SQL sessions together use for result rows, aggregates and the statements of open transactions. Only a client's own
- * statement is charged, never the application of a log entry. Thread-safe.
+ * Limits the heap that all SQL sessions together use for result rows, aggregates and the statements of open
+ * transactions. Applies only to statements that run on behalf of a client; applying committed log entries is never
+ * limited. Thread-safe.
  */
 final class SessionMemory {
-    /** Shared by all members in this JVM, like the heap. */
+    /** The default limit: a quarter of the maximum heap, shared by all members that run in this JVM. */
     static final SessionMemory OF_PROCESS =
             new SessionMemory(Runtime.getRuntime().maxMemory() / 4);
 
-    /** The heap that each session may use beyond the limit, so that small statements always work. Also the unit in which a session reserves memory. */
+    /**
+     * The heap that each session may use without counting against the shared limit, so that small statements always
+     * work. Also the minimum amount that a session reserves at a time.
+     */
     static final long ALLOWANCE_BYTES = 32 << 10;
 
     private final long bytesMax;
@@ -34,7 +38,10 @@ final class SessionMemory {
         return reserved.get();
     }
 
-    /** Ends a statement from within a callback that cannot throw {@link SqlFailure}. */
+    /**
+     * An unchecked wrapper for the {@link SqlFailure} of an exceeded memory limit. It aborts a statement from within
+     * callbacks that cannot throw checked exceptions.
+     */
     static final class LimitException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -95,7 +102,10 @@ final class SessionMemory {
             return usedBytes > ALLOWANCE_BYTES / 2 && reserved.get() > bytesMax - bytesMax / 8;
         }
 
-        /** Sets the usage to what the session still holds, and releases the rest. Never fails. */
+        /**
+         * Sets this session's memory usage to {@code bytes}, the amount that it still holds after a call, and returns
+         * any excess reservation to the shared limit. Never fails.
+         */
         void settle(long bytes) {
             usedBytes = Math.max(0, bytes);
             long needed = Math.max(0, usedBytes - ALLOWANCE_BYTES);

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Protects the definitions of shadow tables, in which virtual tables store their indexes. Without such a table, members give different results,
- * depending on when they opened the virtual table. With a trigger on one, FTS5 recurses until the process crashes.
+ * Protects the definitions of SQLite's shadow tables: the ordinary tables in which FTS and R-tree virtual tables store
+ * their indexes. If a shadow table were dropped, members would give different results, depending on when they opened
+ * the virtual table. With a trigger on a shadow table, FTS5 recurses until the process crashes.
  *
- * <p>The rows stay writable, because an import copies them. {@code _content} tables are not protected: an external content table may have that name.
+ * <p>The rows stay writable, because an import copies them. Tables named {@code *_content} are not protected, because a
+ * user's external content table may have such a name.
  */
 final class ShadowTables {
     private static final List<String> FTS3 = List.of("segments", "segdir", "docsize", "stat");
@@ -73,7 +75,10 @@ final class ShadowTables {
         return names;
     }
 
-    /** Returns the existing tables that a schema change modifies or attaches something to. */
+    /**
+     * Returns the names of the existing tables that the DDL statement {@code sql} alters or drops, creates a trigger or
+     * index on, or references with a foreign key.
+     */
     private static List<String> targets(String sql) {
         List<String> words = SqlTokens.first(sql.toUpperCase(Locale.ROOT), 4);
         List<String> targets = referencedTables(sql);

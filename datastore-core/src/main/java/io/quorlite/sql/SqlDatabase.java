@@ -30,7 +30,10 @@ public final class SqlDatabase implements AutoCloseable {
     /** The idle time after which the file is closed. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    /** The additional disk space that must become free before an entry that did not fit is retried. */
+    /**
+     * After applying a log entry has failed on a full disk, free space must grow by this many bytes before the entry is
+     * retried.
+     */
     private static final long RETRY_SPACE_BYTES = 16 << 20;
 
     /**
@@ -89,7 +92,7 @@ public final class SqlDatabase implements AutoCloseable {
     private CommitGroupPosition position = CommitGroupPosition.START; // a lower bound while the file is closed
     private final LeadingTerm leadingTerm = new LeadingTerm();
     private int uses;
-    private int persisting; // the uses that are calls of persist()
+    private int persisting; // how many of the current uses are calls of persist()
     private @Nullable CommitGroupPosition durable; // the last synced position; null if unknown
     private long usedNanos;
     private volatile boolean closed; // written under the lock
@@ -99,7 +102,8 @@ public final class SqlDatabase implements AutoCloseable {
      *
      * @param file the database file, which is created on first use
      * @param id the cluster-wide database id
-     * @param passed the log index up to which all of this database's entries have been passed to {@link #apply}
+     * @param passed tracks the log index up to which the Raft apply thread has called {@link #apply} for all of this
+     *     database's entries
      * @param quota the size quota shared by all databases
      */
     SqlDatabase(Path file, long id, DispatchedIndex passed, Environment environment, SqlQuota quota) {
@@ -125,13 +129,13 @@ public final class SqlDatabase implements AutoCloseable {
         return id;
     }
 
-    /** Reads the applied position from the file. Must be called before the database is used. */
+    /** Reads from the database file which log entry it last applied. Must be called before the database is used. */
     synchronized void loadPosition() throws IOException {
         if (!DatabaseFiles.exists(file)) {
             return;
         }
         if (Files.exists(DatabaseFiles.sibling(file, "-wal"))) {
-            opened(); // a killed process may have left an unsynced WAL
+            opened(); // open and close the file to sync the WAL that a killed process may have left
             closeIfIdle(0);
             return;
         }
@@ -141,7 +145,7 @@ public final class SqlDatabase implements AutoCloseable {
                             StoppedDatabase.read(file, connection -> new CommitGroupTable(connection).read())))
                     .orElse(null);
         } catch (IOException | StorageException e) {
-            found = null; // a normal open reports the cause, and may recover the file
+            found = null; // fall back to a normal open, which reports the cause and may recover the file
         }
         committedBytes = file.toFile().length(); // 0 if a snapshot is still waiting to replace the file
         position = found == null ? opened().position() : found;
@@ -230,7 +234,7 @@ public final class SqlDatabase implements AutoCloseable {
     /**
      * Opens a session for the JDBC driver.
      *
-     * @param barrier the read barrier; see {@link #session}
+     * @param barrier awaited before each linearizable read; it should call {@link #awaitApplied} with the read index
      * @param elected whether this member is the leader; if so, a write waits until the database has applied all earlier
      *     entries
      * @param timer schedules statement timeouts and idle checks; its tasks never block
@@ -276,8 +280,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Returns the applied position. It is exact while the file is open and after {@link #loadPosition}, and otherwise a lower
-     * bound.
+     * Returns the last commit group and log entry that this database has applied. Exact while the file is open and
+     * after {@link #loadPosition}; otherwise the database may have applied more.
      */
     synchronized CommitGroupPosition position() {
         return open == null ? position : open.position();
@@ -289,8 +293,9 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Schedules a check that {@code rounds} commit groups have been applied by log index {@code index}. If some are
-     * missing, the log no longer has them, and the database needs a snapshot.
+     * Queues a check that this database has applied at least {@code rounds} commit groups (batches of SQL transactions)
+     * by the time it reaches log index {@code index}. If not, the missing ones are no longer in the log, and the
+     * database is marked as needing a snapshot.
      */
     void require(long rounds, long index) {
         queue.add(index, 0, () -> {
@@ -327,7 +332,10 @@ public final class SqlDatabase implements AutoCloseable {
         queue.add(index, bytes, () -> applyQueued(round, index, term));
     }
 
-    /** Returns the commit groups that were received but not applied, for the instance that replaces this one. */
+    /**
+     * Returns the buffer of commit groups that this database has received from the log but not applied. After a repair
+     * or pause, they are handed to the new {@code SqlDatabase} instance for the same file.
+     */
     UnappliedCommitGroups unapplied() {
         return unapplied;
     }
@@ -342,7 +350,8 @@ public final class SqlDatabase implements AutoCloseable {
                 markNeedsSnapshot(
                         "is missing the commit groups between " + had.sequence() + " and " + round.sequence());
             } else if (round.sequence() == next && round.baseHash() != had.hash()) {
-                // a stale group would have a lower sequence number
+                // This is divergence, not a stale commit group from a deposed leader: that would have a lower sequence
+                // number.
                 markNeedsSnapshot(
                         "has diverged: the leader built commit group " + next + " on a different database state");
             } else if (health.needsSnapshot()) {
@@ -390,8 +399,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Returns whether all unapplied commit groups are still buffered. If not, recovery needs a snapshot or a replay of
-     * the log.
+     * Returns whether every commit group that arrived while this database was out of service is still buffered. If some
+     * were discarded, recovery needs a snapshot or a replay of the log.
      */
     public boolean hasAllUnapplied() {
         return unapplied.discardedIndex() == 0;
@@ -408,8 +417,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Marks this replica as diverged: the majority had different results for the commit group with sequence number
-     * {@code round}.
+     * Marks this replica as diverged, so that it needs a snapshot: for the commit group with sequence number
+     * {@code round}, a majority of members computed a different result hash than this member.
      */
     public void markDiverged(long round) {
         markNeedsSnapshot("has diverged: its results for commit group " + round + " differ from the majority's");
@@ -421,11 +430,11 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Makes this instance ignore the result hashes of a leader that the majority contradicted. Must be called before
-     * the database is used.
+     * Makes this database skip the result hash comparison for commit groups from one leader's term, after a majority
+     * has agreed with this member's results instead of that leader's. Must be called before the database is used.
      *
-     * @param found the mismatch, found by the previous instance, in which the majority agreed with this member; null if
-     *     there is none
+     * @param found the hash mismatch at which the database stopped before it was reopened; null to compare hashes as
+     *     usual
      */
     void overrule(@Nullable ResultDifference found) {
         difference = found;
@@ -498,10 +507,10 @@ public final class SqlDatabase implements AutoCloseable {
                     durable(reached);
                 }
             } catch (CorruptDatabaseException e) {
-                markCorrupt(e); // not rethrown: the caller would blame the key-value store
+                markCorrupt(e); // not rethrown: the caller would take it for corruption of the key-value database
             } finally {
                 synchronized (this) {
-                    uses--; // not giveBack(): this must not reset the idle timer
+                    uses--; // not release(), which would reset the idle timer
                     persisting--;
                     notifyAll();
                 }
@@ -588,8 +597,8 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /**
-     * Closes the database, but keeps buffering unapplied and newly arriving commit groups for the instance that
-     * replaces it.
+     * Closes the database so that it can be repaired or reopened as a new {@code SqlDatabase} instance. Unapplied and
+     * newly arriving commit groups are still buffered, for that new instance.
      */
     void closeForReplacement() {
         OpenDatabase ended = end();

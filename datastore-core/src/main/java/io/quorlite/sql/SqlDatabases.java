@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * {@link #persist} and {@link #stop}.
  */
 public final class SqlDatabases implements AutoCloseable {
-    /** The maximum size of a commit group in the log: an almost full group plus one transaction of maximum size. */
+    /**
+     * The maximum size of a commit group (SQL transactions that share one log entry), in bytes. A group that is just
+     * below its size limit can still admit one transaction of maximum size.
+     */
     public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + LeaderTransaction.BYTES_MAX);
 
     private static final Logger log = LoggerFactory.getLogger(SqlDatabases.class);
@@ -37,18 +40,20 @@ public final class SqlDatabases implements AutoCloseable {
     private static final Pattern FILE = Pattern.compile("([0-9a-f]{1,16})\\.db(?!\\.damaged).*");
 
     /**
-     * The suffix of a snapshot that is still being staged. It has its own name because the database's files are opened
-     * and closed meanwhile.
+     * The file name suffix of a database snapshot that is still being received. It needs a name apart from the
+     * database's own files, which may be opened and closed meanwhile.
      */
     private static final String COPY = ".copy";
 
     /**
-     * The number of corrupt files of dropped databases that are kept. A single-node cluster has no other copy of them.
+     * The maximum number of {@code .damaged} files (corrupt databases that were set aside) to keep after their
+     * databases were dropped. They may be the only copy of the data in a single-node cluster.
      */
     private static final int QUARANTINED_MAX = 3;
 
     /**
-     * The number of open files above which idle ones are closed after one second instead of the normal idle timeout.
+     * If more SQL databases than this have their file open, idle ones are closed after one second instead of after the
+     * normal idle timeout.
      */
     private static final int OPEN_KEPT = 100;
 
@@ -58,14 +63,16 @@ public final class SqlDatabases implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
-     * The most backlog that a replacement database receives while the Raft apply thread is blocked. The rest is
-     * transferred beforehand.
+     * When a repaired or paused database is reopened, the commit groups that arrived meanwhile are handed to its new
+     * instance. At most about this many bytes of them are left for the final handover, which blocks the Raft apply
+     * thread.
      */
     private static final long AT_ONCE_BYTES = 4 << 20;
 
     /**
-     * The limit of that earlier transfer, as a multiple of the initial backlog. A replacement that has not caught up by
-     * then blocks the Raft apply thread, like any slow database.
+     * Limits how long a reopened database may catch up on buffered commit groups in the background: until it has
+     * received this multiple of the initially buffered bytes. The remainder is then handed over while the Raft apply
+     * thread is blocked.
      */
     private static final long AHEAD_TIMES = 4;
 
@@ -77,7 +84,7 @@ public final class SqlDatabases implements AutoCloseable {
     private final SqlQuota quota = new SqlQuota(databases.values());
     private volatile boolean stopped;
     private volatile boolean closing;
-    private volatile @Nullable SqlDatabase renewing; // a replacement that is not in the map yet
+    private volatile @Nullable SqlDatabase renewing; // a database that is being reopened and is not in the map yet
     private long leadingTerm; // 0 unless this member is the leader
 
     /**
@@ -112,8 +119,9 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Opens the databases when the log starts or restarts. A database serves no client until it has all its commit
-     * groups; see {@link #require}. Leftover files are not deleted until {@link #sweep}.
+     * Opens the SQL databases before the Raft log is applied, at startup or after a snapshot was installed. A database
+     * serves no client until it has applied the log up to {@code index}; see also {@link #require}. Files of dropped
+     * databases are not deleted until {@link #sweep}.
      *
      * @param rounds the number of commit groups that each database should have applied at {@code index}, by database id
      * @param index the applied index of the key-value store
@@ -136,17 +144,19 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Checks the databases after the log has been replayed up to {@code index}. A database that has applied fewer
-     * commit groups than {@code rounds} lists for it needs a snapshot.
+     * Checks that each database has applied all its commit groups, after the log has been replayed up to {@code index}.
+     * A database that lacks some is marked as needing a snapshot.
+     *
+     * @param rounds the expected number of commit groups, by database id
      */
     public void require(Map<Long, Long> rounds, long index) {
         databases.forEach((id, database) -> database.require(rounds.getOrDefault(id, 0L), index));
     }
 
     /**
-     * Deletes the files of databases that were dropped just before the previous process ended. Call it only after the
-     * log has delivered an entry: until then, {@link #begin} may have been given data that does not belong to this log
-     * and is about to be rejected.
+     * Deletes the leftover files of databases that were dropped just before the previous process ended. Call it only
+     * after Raft has delivered an entry. Until then, the list of databases passed to {@link #begin} may come from a
+     * store that does not match the Raft log, and must not be trusted for deletions.
      */
     public void sweep() throws IOException {
         delete(id -> !databases.containsKey(id) && !dropped.contains(id));
@@ -191,7 +201,8 @@ public final class SqlDatabases implements AutoCloseable {
         dropped.await(id);
         makeDirectory();
         if (servingFrom == 0) {
-            delete(each -> each == id); // the log is creating it again, and will deliver all its commit groups
+            // remove old files: a log entry is creating this database, and all its content will follow in the log
+            delete(each -> each == id);
         }
         SqlDatabase opened = new SqlDatabase(file(id), id, dispatched, environment, quota);
         if (servingFrom > 0) {
@@ -241,7 +252,8 @@ public final class SqlDatabases implements AutoCloseable {
 
     /**
      * Installs verified snapshots, by database id, replacing any existing files. The databases serve no client until
-     * {@link #begin}. A crash may leave only some replaced, which is safe because each resumes from its own position.
+     * {@link #begin}. A crash may leave only some replaced, which is safe because each database file records its own
+     * applied log index.
      */
     public synchronized void replace(Map<Long, Path> copies) throws IOException {
         for (Map.Entry<Long, Path> copy : copies.entrySet()) {
@@ -296,8 +308,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Reopens a database that had stopped at {@code difference}, after the majority agreed with this member and not
-     * with the leader. Needs no snapshot.
+     * Reopens a database that had stopped applying entries because its result hash differed from the leader's
+     * ({@code difference}), after a majority has confirmed this member's results. Needs no snapshot.
      */
     public void resumeOverrulingLeader(long id, ResultDifference difference) throws IOException {
         renew(id, null, 0, difference);
@@ -325,7 +337,8 @@ public final class SqlDatabases implements AutoCloseable {
         } finally {
             renewing = null;
             if (!taken) {
-                old.unapplied().discard(); // the groups given to the replacement are lost, so a snapshot must cover all
+                // the commit groups already handed over are lost, so the next attempt needs a newer snapshot
+                old.unapplied().discard();
                 renewed.close();
             }
         }
@@ -342,8 +355,9 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Transfers most of the backlog to the replacement without the lock. That may take long, and must not block the
-     * Raft apply thread.
+     * Moves most of the commit groups that {@code old} buffered while out of service to the reopened instance
+     * {@code renewed}. Runs without this object's lock, because it may take long and must not block the Raft apply
+     * thread.
      */
     private void transferMostBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
         long bytesMax = AHEAD_TIMES * old.unapplied().bytes();
@@ -353,7 +367,10 @@ public final class SqlDatabases implements AutoCloseable {
         }
     }
 
-    /** Transfers one batch of the backlog to the replacement. Returns its size in bytes, or 0 if nothing is left. */
+    /**
+     * Moves one batch of the commit groups that {@code old} has buffered to the reopened instance {@code renewed}.
+     * Returns the batch's size in bytes, or 0 if nothing is left.
+     */
     private long transferBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
         if (closing) {
             throw new IOException("this member is shutting down");
@@ -374,15 +391,16 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Transfers the rest of the backlog and switches to the replacement, under the lock so that no commit group is
-     * missed. Returns false if the old instance is no longer registered.
+     * Moves the last commit groups that {@code old} has buffered to the reopened instance {@code renewed}, and
+     * registers {@code renewed} in its place. Holds the lock so that no newly arriving commit group is missed. Returns
+     * false if {@code old} is no longer registered.
      */
     private synchronized boolean switchTo(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
             throws IOException {
         if (databases.get(id) != old) {
             return false;
         }
-        requireBacklogComplete(old, copyIndex); // check again: more entries arrived while it was closing
+        requireBacklogComplete(old, copyIndex); // check again: the buffer may have overflowed since the first check
         long given = 1;
         while (given > 0) {
             given = transferBacklog(old, renewed);
@@ -490,8 +508,8 @@ public final class SqlDatabases implements AutoCloseable {
     }
 
     /**
-     * Waits until all queued entries are applied, then closes all databases. Does not wait for a database that has
-     * stopped applying.
+     * Waits until all queued log entries are applied, then closes all databases. Does not wait for a database that has
+     * stopped applying entries because of an error.
      */
     public void finish() {
         awaitDone(dispatched.get());

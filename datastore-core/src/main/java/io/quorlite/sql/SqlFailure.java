@@ -21,7 +21,10 @@ public final class SqlFailure extends Exception {
         ENDED,
         /** The transaction may have been committed, or may still be committed later. */
         OUTCOME_UNKNOWN,
-        /** The transaction must be restarted in a commit group of its own. Internal: clients never see it. */
+        /**
+         * An internal signal that the transaction defers constraints, and must be restarted as the only transaction of
+         * a new commit group. Clients never see it.
+         */
         ALONE,
         /** The statement was cancelled or timed out. Its transaction remains open. */
         CANCELLED,
@@ -29,9 +32,10 @@ public final class SqlFailure extends Exception {
         UNAVAILABLE
     }
 
-    /** {@code SQLITE_NOMEM}, for {@link #ofLimit}. The next constant is {@code SQLITE_FULL}. */
+    /** SQLite's result code {@code SQLITE_NOMEM}, reported if a statement exceeds a shared memory limit. */
     static final int NO_MEMORY = 7;
 
+    /** SQLite's result code {@code SQLITE_FULL}, reported if a statement exceeds the limit on temporary files. */
     static final int NO_SPACE = 13;
 
     private final Kind kind;

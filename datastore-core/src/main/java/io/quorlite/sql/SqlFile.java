@@ -52,10 +52,10 @@ public final class SqlFile {
     }
 
     /**
-     * Prepares a copy for use with a different Raft log. Resets its applied index and term, keeps its rows and commit
-     * group count, and reclaims free pages.
+     * Prepares a copy of an SQL database for a backup, which may be restored under another Raft log: resets its applied
+     * log index and term to 0, and reclaims free pages. Its rows and its count of commit groups are kept.
      *
-     * @return the number of commit groups that it has applied
+     * @return the number of commit groups that the database has applied
      */
     public static long detach(Path copy) throws IOException {
         return LargeStack.call(() -> detachHere(copy));

@@ -25,8 +25,9 @@ final class SqlFunctions implements AutoCloseable {
     private static final int PLAIN = 0;
 
     /**
-     * The driver adds this flag to {@code SQLITE_UTF16}, which makes {@code SQLITE_ANY}. SQLite would otherwise prefer the driver's own UTF-8 function
-     * of the same name.
+     * A function flag that registers an SQL function for all text encodings: combined with the {@code SQLITE_UTF16}
+     * that sqlite-jdbc always sets, it gives {@code SQLITE_ANY}. Without it, SQLite would prefer sqlite-jdbc's native
+     * UTF-8 function of the same name.
      */
     private static final int ALL_ENCODINGS = 1;
 
@@ -60,8 +61,8 @@ final class SqlFunctions implements AutoCloseable {
     private void addTime(Connection connection) throws SQLException {
         TimeFunctions times = new TimeFunctions(context, sqlite);
         for (TimeFunction function : TimeFunction.values()) {
-            // Indexes and generated columns accept only deterministic functions. TimeFunctions rejects 'now' in them
-            // instead.
+            // Register the date and time functions as deterministic, because SQLite allows no others in indexes and
+            // generated columns. TimeFunctions itself rejects the argument 'now' in those places.
             int arguments = function == TimeFunction.TIMEDIFF ? 2 : ANY_NUMBER;
             add(
                     connection,
@@ -90,7 +91,10 @@ final class SqlFunctions implements AutoCloseable {
         }
     }
 
-    /** Checks the length first: the native functions allocate any size, and write past the end of their buffer above 4 GiB. */
+    /**
+     * Implements the SQL functions {@code replicate}, {@code padl}, {@code padr} and {@code padc}, with a limit on the
+     * result's size. sqlite-jdbc's native versions allocate any size, and overflow their buffer above 4 GiB.
+     */
     private @Nullable Object lengthened(String name, SqlFunction call) throws SQLException, SqlFailure {
         String text = call.text(0);
         if (text == null) {
@@ -112,11 +116,12 @@ final class SqlFunctions implements AutoCloseable {
         }
         long heapBytes = COPIES * (repeats ? bytes * count : bytes + added);
         context.charge(heapBytes);
-        context.release(heapBytes); // garbage as soon as SQLite has its copy
+        context.release(heapBytes); // only checks the limit: the string is garbage as soon as SQLite has copied it
         if (repeats) {
             return value.isEmpty()
                     ? ""
-                    : value.repeat((int) (end < 0 ? count : Math.min(count, 1))); // a C string ends at its first NUL
+                    // like the native function, whose result ends at the first NUL
+                    : value.repeat((int) (end < 0 ? count : Math.min(count, 1)));
         }
         int left = (int) (name.equals("padl") ? added : name.equals("padc") ? added / 2 : 0);
         return " ".repeat(left) + value + " ".repeat((int) added - left);

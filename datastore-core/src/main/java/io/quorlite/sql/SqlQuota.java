@@ -10,7 +10,10 @@ import java.util.Collection;
 public final class SqlQuota {
     private static final long TEMP_BYTES_MIN = 16 << 20;
 
-    /** Stands for "unlimited", but is low enough that adding to it cannot overflow. */
+    /**
+     * The limit on temporary files if there is no quota. Effectively unlimited, but low enough that adding to it cannot
+     * overflow.
+     */
     private static final long TEMP_BYTES_MAX = Long.MAX_VALUE / 2;
 
     private final Collection<SqlDatabase> databases;

@@ -21,7 +21,10 @@ import org.sqlite.core.CoreStatement;
  * A read-only connection to a database, used by one client at a time. Not thread-safe, except for {@link #interrupt}.
  */
 final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCloseable {
-    /** The size of a result's first page. Most results are smaller, and so release their connection at once. */
+    /**
+     * The bytes of result rows that are read as soon as a query starts. Most results are smaller than this, so their
+     * connection can return to the pool immediately.
+     */
     private static final long FIRST_BYTES = 1 << 20;
 
     private final SQLiteConnection connection;
@@ -39,9 +42,9 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     private long sequence;
     private long seed;
     private SessionState memory = new SessionState(0, 0);
-    private boolean running; // guarded by circumstances
+    private boolean running; // guarded by context
     private volatile boolean
-            interruptRequested; // interrupt requested for the running query; written under the same lock
+            interruptRequested; // whether to interrupt the running query; written while synchronized on context
 
     SqlReader(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
@@ -49,7 +52,8 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
         SqlWriter.configure(connection);
         functions = SqlFunctions.on(connection, context);
-        // The client's writes ran on the write connection, so these functions must return the session's values.
+        // Override these two functions to return the client session's values. The session's writes ran on the write
+        // connection, so this connection's own values would be wrong.
         Function.create(connection, "last_insert_rowid", new SqlFunction(call -> memory.lastRowid()), 0, 0);
         Function.create(connection, "changes", new SqlFunction(call -> memory.changes()), 0, 0);
         ReservedNames.createViews(connection);
@@ -71,15 +75,18 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     }
 
     /**
-     * Classifies a statement. The traits of a query stay valid; those of other statements may be outdated by a schema
-     * change.
+     * Classifies a statement, for example as a query or a write, possibly from a cache. A cached result is always valid
+     * for a query; for other statements it may predate a schema change.
      */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
         return classifier.isCached(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
     }
 
-    /** Classifies a statement under the resource limits, because preparing it can take a lot of memory. */
+    /**
+     * Classifies a statement by preparing it. Enforces the memory limits of client statements while doing so, because
+     * preparing alone can take a lot of memory.
+     */
     private StatementTraits classify(String sql) throws SqlFailure {
         try {
             limits.begin(SqlWriter.VALUE_BYTES_MAX);
@@ -105,10 +112,10 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     }
 
     /**
-     * Sets the state of the session that borrows this connection.
+     * Sets the state of the client session that borrows this connection.
      *
-     * @param transactionSeed the seed of all random values in its transaction
-     * @param remembered its values of {@code last_insert_rowid()} and {@code changes()}
+     * @param transactionSeed the seed of all random values in the session's transaction
+     * @param remembered the session's values of {@code last_insert_rowid()} and {@code changes()}
      */
     void lendTo(long transactionSeed, SessionState remembered) {
         seed = transactionSeed;
@@ -218,12 +225,18 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
         return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
 
-    /** A step in the execution of a query. */
+    /**
+     * A piece of work on a query, such as starting it or reading rows, that {@link SqlReader#run} runs under the
+     * resource limits.
+     */
     interface Query<T> {
         T run() throws SQLException;
     }
 
-    /** Runs a step of a query under the resource limits. Another thread may {@link #interrupt} it. */
+    /**
+     * Runs {@code query}, which starts an SQL query or reads its rows, under the memory and temporary file limits for
+     * client statements. Another thread may {@link #interrupt} it.
+     */
     <T> T run(StatementTraits traits, long nowMillis, SeededRandom numbers, Query<T> query) throws SqlFailure {
         context.setForQuery(nowMillis, numbers);
         setRunning(true);

@@ -42,7 +42,7 @@ final class SqlReaders implements AutoCloseable {
     /**
      * Creates an empty pool.
      *
-     * @param tempBytesMax see {@link StatementLimits#limitTempFiles}
+     * @param tempBytesMax supplies the limit on the total size of SQLite's temporary files, in bytes
      */
     SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
         this.tempBytesMax = tempBytesMax;
@@ -154,7 +154,8 @@ final class SqlReaders implements AutoCloseable {
             borrowed.remove(connection);
             surplus = !usable || closed || idle.size() >= IDLE_MAX;
             surplus |= !surplus
-                    // check again: a commit that began meanwhile only visited the idle connections
+                    // Check again under the lock: a commit that began since the first check has ended the read
+                    // transactions of idle connections only, not this one's.
                     && !endOutdatedRead(connection);
             if (!surplus) {
                 idle.addFirst(connection); // LIFO, because its page cache is warm
@@ -214,7 +215,7 @@ final class SqlReaders implements AutoCloseable {
             }
         }
         if (all) {
-            free.release(MAX); // later callers then fail at once instead of waiting
+            free.release(MAX); // so that a later borrow() fails immediately instead of waiting for a permit
         } else {
             log.warn(
                     "a read transaction is still running {} s after its database began to close; leaving its"

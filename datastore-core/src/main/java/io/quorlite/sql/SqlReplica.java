@@ -18,16 +18,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write side of a database on this member. It applies committed commit groups, and holds the leader's own group
- * uncommitted until its log entry is committed. Not thread-safe: only the holder of the write lock may use it.
+ * The write side of an SQL database on this member. It applies committed commit groups (transactions that share one log
+ * entry). On the leader, it keeps the group under construction in an open SQLite transaction until that group's log
+ * entry is committed. Not thread-safe: only the holder of the write lock may use it.
  */
 final class SqlReplica implements AutoCloseable {
-    /**
-     * The minimum number of bytes that a commit writes to the WAL. The next constant is an estimate for each changed
-     * row.
-     */
+    /** The minimum number of bytes that a commit writes to the WAL: two pages. */
     private static final long COMMIT_BYTES = 2L * DatabasePages.BYTES;
 
+    /** The estimated number of bytes that each changed row adds to the WAL. */
     private static final long ROW_BYTES = 256;
 
     /**
@@ -86,7 +85,10 @@ final class SqlReplica implements AutoCloseable {
         told.accept(writer.bytes());
     }
 
-    /** Returns the applied position, which excludes this member's uncommitted commit group. */
+    /**
+     * Returns the last commit group and log entry that are committed in this database. A group that this member is
+     * still building or has only proposed is not included.
+     */
     CommitGroupPosition position() {
         return position;
     }
@@ -143,11 +145,17 @@ final class SqlReplica implements AutoCloseable {
 
     /** The result of applying a committed commit group. */
     enum ApplyResult {
-        /** The group was built on a different state, so every member skips it. */
+        /** The commit group had no effect, on any member, because its leader built it on an outdated database state. */
         STALE,
-        /** The group is this member's own. */
+        /**
+         * This member built the commit group as the leader, so its statements had already run and only needed an SQLite
+         * commit.
+         */
         OWN,
-        /** The group is another leader's. This member's uncommitted group, if any, was rolled back. */
+        /**
+         * The commit group's statements were run from the log entry, as on a follower. Any uncommitted group of this
+         * member was rolled back first.
+         */
         OTHER
     }
 
@@ -157,7 +165,8 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Applies a committed commit group. This member's own group has already run, and is only committed.
+     * Applies a commit group whose log entry is committed. If this member built the group, its statements have already
+     * run, and only the SQLite commit remains. Otherwise the statements are run first.
      *
      * @throws DivergedException if the results differ from the leader's; the group is then rolled back
      */
@@ -182,15 +191,16 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Returns the error with which the last group's commit failed, the same on all members, or null if it succeeded.
+     * Returns the error with which SQLite's COMMIT rejected the last applied commit group, such as a violated deferred
+     * constraint, or null if it succeeded. The error is the same on all members.
      */
     @Nullable SqliteError commitError() {
         return commitError;
     }
 
     /**
-     * Applies the commit groups of {@code term} without comparing result hashes, because the majority contradicted that
-     * leader's results.
+     * Disables the result hash comparison for commit groups from the Raft term {@code term}. Used after a majority of
+     * members has found the results of that term's leader to be wrong.
      */
     void overruleResultsOf(long term) {
         overruledTerm = term;
@@ -261,7 +271,8 @@ final class SqlReplica implements AutoCloseable {
         try {
             try {
                 writer.write(reached);
-                long bytes = writer.bytes(); // before the commit: afterwards it would need its own transaction
+                // measure before the commit; afterwards the query would need a transaction of its own
+                long bytes = writer.bytes();
                 writer.commit();
                 length.accept(bytes);
             } catch (SQLException e) {
@@ -299,7 +310,10 @@ final class SqlReplica implements AutoCloseable {
         LargeStack.run(checkpointer::persist);
     }
 
-    /** Records only the error of a commit that fails on every member, because of a deferred constraint or a virtual table that cannot write. */
+    /**
+     * Rolls back a commit group whose SQLite COMMIT failed deterministically, for example on a deferred constraint, and
+     * records the group as applied without changes. Returns the new position, whose hash includes the error code.
+     */
     private CommitGroupPosition skip(CommitGroup round, SqliteError refused, long index, long term)
             throws SQLException {
         writer.rollback();

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * One client's session with a database on this member. A transaction reads from its own snapshot until its first write.
- * Its reads are then validated against the current state, and it continues on the write connection. One thread at a
- * time may use a session, except for {@link #cancel}.
+ * One client's session with an SQL database on this member. A transaction runs on a read-only SQLite connection until
+ * its first write. It then moves to the shared write connection, after a check that its earlier reads still give the
+ * same results. One thread at a time may use a session, except for {@link #cancel}.
  */
 final class SqlSession implements AutoCloseable {
     /** The first keywords of statements that may be queries. All other statements write or control the transaction. */
@@ -41,13 +41,14 @@ final class SqlSession implements AutoCloseable {
     private boolean readOnly;
     private boolean foreignKeysOff;
     private boolean whole;
-    private String chargedSql = ""; // a batch holds its SQL string once
+    // the SQL string last charged to the memory account; repeating it costs nothing more
+    private String chargedSql = "";
     private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
-    private final List<UnreadRows> unread = new ArrayList<>(); // open cursors on the snapshot
+    private final List<UnreadRows> unread = new ArrayList<>(); // the open cursors on that read connection
     private int queries; // counts read-only queries, so that each gets different random numbers
     private final CancellableWait waits = new CancellableWait();
     private final Object cancelLock = new Object();
-    private @Nullable SqlReader activeReader; // the reader that cancel() interrupts; guarded by asking
+    private @Nullable SqlReader activeReader; // the reader that cancel() interrupts; guarded by cancelLock
     private volatile @Nullable ScheduledTransaction turn;
 
     /**
@@ -70,7 +71,10 @@ final class SqlSession implements AutoCloseable {
         this.seeds = seeds;
     }
 
-    /** Sets the account that statements are charged to. The caller settles it after each call. */
+    /**
+     * Sets the memory account to which this session charges its statements and results. The caller must release the
+     * unused part after each call, with {@link SessionMemory.Account#settle}.
+     */
     void setAccount(SessionMemory.Account charged) {
         account = charged;
     }
@@ -239,7 +243,8 @@ final class SqlSession implements AutoCloseable {
         try {
             ScheduledTransaction writing = turn;
             if (writing == null && snapshot == null && !readOnly && !mayRead(verb) && !SAVEPOINT.contains(verb)) {
-                writing = write(open); // skip the read snapshot, which a write would not use
+                // a write statement needs no read connection, so go directly to the write connection
+                writing = write(open);
             }
             if (writing == null) {
                 SqlReader reader = snapshot(open).reader();
@@ -306,8 +311,8 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Runs a query with streamed results. A read-only transaction is never replayed, so its results need not be
-     * recorded.
+     * Runs a query in a read-only transaction, and streams its results. Unlike in a read-write transaction, the results
+     * are not recorded, because they never have to be validated later.
      */
     private List<SqlResult> query(SqlReader reader, StatementTraits traits, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
@@ -358,8 +363,8 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Sets the reader that {@link #cancel} interrupts, and returns the previous one. This keeps a cancel from hitting a
-     * reader that another session has since borrowed.
+     * Sets the read connection whose query {@link #cancel} interrupts (null for none), and returns the previous one.
+     * Clear it before returning the connection to the pool, so that a cancel cannot hit another session's query.
      */
     private @Nullable SqlReader ask(@Nullable SqlReader reader) {
         synchronized (cancelLock) {
@@ -499,7 +504,8 @@ final class SqlSession implements AutoCloseable {
     /**
      * Rolls back the transaction, if one is open.
      *
-     * @throws SqlFailure a conflict, if the transaction read data of a commit group that was then not committed
+     * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
+     *     then failed to commit
      */
     void rollback() throws SqlFailure {
         ScheduledTransaction writing = turn;
@@ -538,8 +544,8 @@ final class SqlSession implements AutoCloseable {
     }
 
     /**
-     * Rolls back any open transaction without waiting. Unlike {@link #rollback}, does not report whether the data it
-     * read was committed.
+     * Rolls back any open transaction without waiting. Unlike {@link #rollback}, does not check whether the transaction
+     * read uncommitted changes that were later lost.
      */
     @Override
     public void close() throws SqlFailure {

@@ -6,7 +6,8 @@ import java.sql.SQLException;
 import org.sqlite.SQLiteConnection;
 
 /**
- * The internal schema of an SQL database: only the table with the applied position. Clients create all other tables.
+ * The internal schema of an SQL database: only the {@link CommitGroupTable}, which stores the last applied log entry.
+ * Clients create all other tables.
  */
 final class SqlTables implements Tables<SqlReader> {
     @Override

@@ -43,8 +43,9 @@ final class SqlWriter implements AutoCloseable {
     private static final String CHANGED = "temp." + CommitGroupTable.NAME + "_changed";
 
     /**
-     * The cap on the restored value of {@code changes()}. Restoring it takes that many row changes, and callers mostly
-     * test only for zero.
+     * The largest value of SQL's {@code changes()} that is restored for a session on the shared write connection.
+     * Restoring a value n requires changing n rows of a temporary table, and SQL code mostly only tests the value for
+     * zero.
      */
     private static final long CHANGES_RECALLED_MAX = 1_000_000;
 
@@ -64,7 +65,7 @@ final class SqlWriter implements AutoCloseable {
     private boolean keys = true;
     private volatile boolean discarding;
     private long begunNanos; // start of the client's statement
-    private boolean interruptible; // written by the write lock's holder, synchronized on circumstances
+    private boolean interruptible; // written by the write lock's holder, synchronized on context
     private boolean applyingLog; // written by the write lock's holder
     private @Nullable Supplier<@Nullable WriteRejection> growing; // written by the write lock's holder
     private @Nullable WriteRejection refusal; // written by the write lock's holder
@@ -166,7 +167,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Returns whether SQLite has rolled back the transaction on its own. If so, a new transaction is open afterwards.
+     * Begins a new SQLite transaction if SQLite has rolled back the previous one on its own, and returns whether it
+     * had.
      */
     boolean restartIfRolledBack() {
         try {
@@ -187,14 +189,15 @@ final class SqlWriter implements AutoCloseable {
                 throw StorageException.of("rolling back a transaction", e);
             }
         }
-        if (schemaChanges) { // the flag stays set, because a replay may change the schema again
+        if (schemaChanges) {
+            // do not clear schemaChanges: replaying the rolled-back statements may change the schema again
             schemaChanged();
         }
     }
 
     /**
-     * Opens the savepoint that encloses one client transaction. Followers open it too, because some virtual tables
-     * write at each savepoint.
+     * Opens the SQLite savepoint that encloses one client transaction within a commit group. Followers must open the
+     * same savepoints as the leader, because some virtual tables write their buffered rows at each savepoint.
      */
     void savepoint() throws SQLException {
         run("SAVEPOINT " + SAVEPOINT, List.of(), RowSink.DISCARD);
@@ -286,8 +289,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Sets the timeout for clients' statements. It is needed because followers take as long as the leader to run a
-     * statement.
+     * Sets the timeout, in nanoseconds, for clients' statements on this write connection. A timeout is needed because
+     * every follower must rerun each write statement, and takes as long as the leader did.
      */
     void limitStatements(long nanos) throws SQLException {
         ProgressHandler.setHandler(connection, PROGRESS_INSTRUCTIONS, new ProgressHandler() {
@@ -313,9 +316,10 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Starts or ends the space checks for a client's statement that may grow the database.
+     * Starts or ends the free space and quota checks for a client's statement that may grow the database.
      *
-     * @param asked polled while the statement runs, which is aborted if a rejection is returned; null to end the checks
+     * @param asked polled while the statement runs; if it returns a reason to reject writes, the statement is aborted.
+     *     Null ends the checks.
      */
     void setGrowing(@Nullable Supplier<@Nullable WriteRejection> asked) {
         growing = asked;
@@ -334,8 +338,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Returns the rejection that caused {@code failure}, such as a full disk or an exceeded quota, or null if it had
-     * another cause.
+     * Returns the reason, such as a full disk or an exceeded quota, for which this connection aborted the statement
+     * that failed with {@code failure}. Returns null if the failure had another cause.
      */
     @Nullable WriteRejection refusal(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.CANCELLED) {
@@ -349,8 +353,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Sets whether the following statements come from the log and so can be replayed. Such statements are aborted if
-     * the database closes or the disk is full.
+     * Sets whether the following statements come from a committed log entry instead of a client. Such statements are
+     * aborted if the database closes or the disk is full, which is safe because the entry can be applied again later.
      */
     void setApplyingLog(boolean again) {
         applyingLog = again;
@@ -375,8 +379,8 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Sets whether the following statement may be interrupted, and starts its timeout. Only a client's own statement
-     * may be; replays and commits may not.
+     * Sets whether the next statement may be cancelled or time out, and starts its timeout. Only a statement that a
+     * client is running for the first time may be interrupted; internal replays and commits may not.
      */
     void setInterruptible(boolean may) {
         begunNanos = System.nanoTime();

@@ -16,23 +16,23 @@ import org.sqlite.core.CoreStatement;
 
 /**
  * A guard against native stack overflows in SQLite. A <i>shallow</i> statement fits the 80 KiB that the JVM leaves for
- * native code on any thread, so an embedding application runs it without a thread switch. All other work runs on a
- * {@link LargeStack}, and statements that would not fit there are rejected.
+ * native code on any thread, so it can run on the embedding application's own thread. All other statements run on a
+ * thread with a large stack ({@link LargeStack}), and statements that would overflow even that are rejected.
  *
  * <p>Belongs to one connection; not thread-safe.
  */
 final class StackGuard {
     /**
-     * The maximum depth of a shallow statement, and of each table or index that it uses. Measured in
-     * {@link Nesting#levels}, as are the next two limits.
+     * The maximum nesting depth, in {@link Nesting#levels}, of a statement that may run on the caller's thread instead
+     * of a thread with a large stack. It also applies to the definition of each table or index that the statement uses.
      */
     static final int SHALLOW_LEVELS_MAX = 32;
 
     static final int STATEMENT_LEVELS_MAX = 10_000;
 
     /**
-     * The maximum depth of the schema: the sum over all views, which may be nested in each other, plus the deepest
-     * other object.
+     * The maximum nesting depth of a database's schema, in {@link Nesting#levels}. That depth is the sum over all
+     * views, which may be nested in each other, plus the deepest other object.
      */
     static final int SCHEMA_LEVELS_MAX = 40_000;
 
@@ -55,7 +55,10 @@ final class StackGuard {
         this.readVersion = (CoreStatement) connection.prepareStatement("PRAGMA schema_version");
     }
 
-    /** Treats every statement as deep until the next {@link #refresh}: the schema may have changed, or SQLite may have to parse it again. */
+    /**
+     * Makes every statement run on a large stack until the next {@link #refresh}. Call it if the schema may have
+     * changed, or if SQLite may have to parse the schema again, which recurses deeply.
+     */
     void invalidate() {
         current = false;
     }
@@ -64,7 +67,11 @@ final class StackGuard {
         return current;
     }
 
-    /** Loads the schema if necessary. The connection must have no uncommitted schema change, because a rollback reuses its version number. */
+    /**
+     * Rereads the schema if its version has changed, to learn which tables and views need a large stack. The connection
+     * must have no uncommitted schema change, because after a rollback SQLite would reuse that version number for a
+     * different schema.
+     */
     void refresh() throws SQLException {
         long found = readVersion.pointer.safeRunLong((db, pointer) -> {
             int code = db.step(pointer); // does not parse the schema
@@ -102,7 +109,8 @@ final class StackGuard {
             }
         }
         for (SchemaObject object : schema) {
-            // A change of a parent table compiles its foreign key actions like triggers, and reads the child table.
+            // Writing to a table that a foreign key references may need a large stack too: SQLite compiles the foreign
+            // key's actions like triggers, and reads the referencing table.
             String sql = object.sql().toUpperCase(Locale.ROOT);
             if (deepToRead.contains(object.table()) || sql.contains("CASCADE") || sql.contains("SET")) {
                 deepToWrite.addAll(ShadowTables.referencedTables(object.sql()));
@@ -110,7 +118,7 @@ final class StackGuard {
         }
     }
 
-    /** Returns whether {@code sql} may be prepared and run on any thread. */
+    /** Returns whether {@code sql} needs so little native stack that it may be prepared and run on any thread. */
     boolean isShallow(String sql) {
         if (!current || sql.length() > CACHED_LENGTH_MAX) {
             return false;
@@ -144,7 +152,7 @@ final class StackGuard {
                         || words.get(0).equalsIgnoreCase("CREATE")
                                 && words.get(1).equalsIgnoreCase("VIEW"));
         if (!growsSchema && sql.length() <= STATEMENT_LEVELS_MAX) {
-            return; // a level takes at least one character
+            return; // too short to exceed the limit, since each nesting level takes at least one character
         }
         int levels = Nesting.of(sql).levels();
         if (levels > STATEMENT_LEVELS_MAX) {

@@ -12,26 +12,39 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of a statement and its triggers, derived from the bytecode that {@code EXPLAIN} lists. The bytecode is
- * authoritative, whereas an SQL parser of our own could not keep up with SQLite.
+ * The properties of an SQL statement and its triggers, such as whether it writes and which functions it calls. They are
+ * derived from the SQLite bytecode that {@code EXPLAIN} lists, because a separate SQL parser could disagree with
+ * SQLite's.
  */
 final class StatementAnalysis {
     private static final int MAIN = 0;
     private static final int TEMP = 1;
 
-    /** The operand value for the conflict resolution {@code FAIL}, in instructions that check a constraint. */
+    /**
+     * SQLite's code for {@code ON CONFLICT FAIL}, as it appears in the operands of bytecode instructions that check a
+     * constraint.
+     */
     private static final int FAIL = 3;
 
-    /** The number of the schema version cookie, as an operand of {@code SetCookie}. */
+    /**
+     * The operand with which SQLite's {@code SetCookie} bytecode instruction selects the schema version, and so reveals
+     * a schema change.
+     */
     private static final int SCHEMA_COOKIE = 1;
 
-    /** The {@code Insert} flag for an insertion that sets {@code last_insert_rowid()}. */
+    /**
+     * The flag of SQLite's {@code Insert} bytecode instruction that means the insertion sets
+     * {@code last_insert_rowid()}.
+     */
     private static final int SETS_ROWID = 0x20;
 
-    /** The {@code Insert} flag for an insertion that is part of an update. */
+    /** The flag of SQLite's {@code Insert} bytecode instruction that means the insertion is part of an update. */
     private static final int IS_UPDATE = 0x04;
 
-    /** Functions whose result is a number or a short text. */
+    /**
+     * The SQL functions whose result is a number or a short string, and which are therefore ignored when estimating a
+     * statement's memory use.
+     */
     private static final Set<String> SMALL_RESULTS = Set.of(
             "abs",
             "avg",
@@ -55,7 +68,10 @@ final class StatementAnalysis {
             "unixepoch",
             "uuid");
 
-    /** A register, or a column of a cursor, in the statement's program or a trigger's. */
+    /**
+     * A location that holds a value in SQLite's bytecode: a register, or a column of a cursor. {@code program}
+     * distinguishes the statement's bytecode from that of each of its triggers.
+     */
     private record Place(int program, int cursor, int index) {}
 
     private static final int NO_CURSOR = -1;
@@ -157,14 +173,20 @@ final class StatementAnalysis {
         return new Place(programs, NO_CURSOR, index);
     }
 
-    /** The first copies of a row's columns are together no larger than the row, so only further copies count. */
+    /**
+     * Records a bytecode instruction that copies a value, for {@link #computedValues}. The first copy of each value is
+     * not counted, because one copy of every column takes no more memory than the row itself.
+     */
     private void copied(Place from, Place to) {
         if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
             computed.add(to);
         }
     }
 
-    /** Returns how many values of any length the program may compute or duplicate and hold at the same time. */
+    /**
+     * Returns how many potentially large values the statement may compute or duplicate and hold in memory at the same
+     * time. Used to limit the size of each.
+     */
     int computedValues() {
         return computed.size();
     }
@@ -226,8 +248,8 @@ final class StatementAnalysis {
     }
 
     /**
-     * Returns whether the statement is a {@code BEGIN}, {@code COMMIT} or {@code ROLLBACK}, as a role; null for any
-     * other.
+     * Returns the role {@code BEGIN}, {@code COMMIT} or {@code ROLLBACK} if the statement is one of these, and
+     * otherwise null.
      */
     StatementTraits.@Nullable Role transactionRole() {
         return ends;
@@ -239,8 +261,8 @@ final class StatementAnalysis {
     }
 
     /**
-     * Returns whether the function is called, and only from indexes, checks or generated columns, whose values must not
-     * depend on the time.
+     * Returns whether the statement calls {@code function}, but only from index expressions, CHECK constraints or
+     * generated columns. In those places a date function must not read the current time.
      */
     boolean callsOnlyPure(String function) {
         return pureFunctions.contains(function) && !functions.contains(function);

@@ -22,8 +22,8 @@ final class StatementClassifier {
     static final String VACUUM = "PRAGMA incremental_vacuum";
 
     /**
-     * The memory budget that is divided among the values a statement computes at once, down to {@link #VALUE_BYTES_MIN}
-     * each.
+     * The total memory for the values that one statement computes at the same time. Dividing it by the number of such
+     * values gives the size limit of each, which is never below {@link #VALUE_BYTES_MIN}.
      */
     private static final int COMPUTED_BYTES_MAX = 512 << 20;
 
@@ -127,8 +127,9 @@ final class StatementClassifier {
     }
 
     /**
-     * Rewrites a query to hide internal objects. Keeps the original if the rewritten query is invalid, for example
-     * because views have no rowid.
+     * Returns the traits with the query rewritten so that it does not see Quorlite's internal tables in SQLite's schema
+     * tables. Keeps the original query if the rewritten one is invalid, for example because it selects a rowid, which
+     * the filtering views lack.
      */
     private StatementTraits hideReservedNames(String sql, StatementTraits traits) {
         String shown = ReservedNames.rewrite(sql);
@@ -204,7 +205,7 @@ final class StatementClassifier {
             return StatementTraits.of(transaction, sql);
         }
         if (program.writesTemp() && !verb.equals("ALTER")) {
-            // ALTER also searches the temp schema for the renamed object
+            // allow ALTER, whose bytecode always opens the temp schema to update references there
             throw SqlFailure.refused("temporary tables and other TEMP objects are not supported, because they are not"
                     + " replicated; use a regular table or a WITH clause");
         }

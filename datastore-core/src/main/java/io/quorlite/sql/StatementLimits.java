@@ -8,10 +8,11 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteLimits;
 
 /**
- * Limits the heap, native memory and temporary files of a client's statement on one connection, from {@link #begin} to {@link #end}. Statements from
- * the log run outside of these calls: the limits depend on the member, and a follower must apply whatever the leader committed.
+ * Limits the heap, native memory and temporary files of a client's statement on one SQLite connection, from
+ * {@link #begin} to {@link #end}. Statements from committed log entries are not limited, because a follower must apply
+ * whatever the leader committed.
  *
- * <p>Belongs to the connection's user, except for the methods that {@link ResourceWatchdog} calls.
+ * <p>Used by the thread that uses the connection, except for the methods that {@link ResourceWatchdog} calls.
  */
 final class StatementLimits {
     private final SQLiteConnection connection;
@@ -43,8 +44,8 @@ final class StatementLimits {
     }
 
     /**
-     * Sets the total size of the process's temporary files above which this connection's statements may not write to
-     * them.
+     * Sets the limit on the total size of all SQLite temporary files in this process. Above it, a statement on this
+     * connection that is writing to disk is interrupted.
      */
     void limitTempFiles(LongSupplier bytesMax) {
         tempBytesMax = bytesMax;
@@ -55,9 +56,9 @@ final class StatementLimits {
     }
 
     /**
-     * Starts enforcing the limits for one statement.
+     * Starts enforcing the limits for one client statement.
      *
-     * @param valueBytes see {@link StatementTraits#valueBytesMax}
+     * @param valueBytes the maximum size of one value or row in this statement, in bytes
      */
     void begin(int valueBytes) throws SQLException {
         valueBytesMax = valueBytes;
@@ -86,14 +87,18 @@ final class StatementLimits {
         }
     }
 
-    /** Charges heap that an SQL function is about to allocate. Does nothing for a statement from the log. */
+    /**
+     * Counts heap that an SQL function is about to allocate against the session's memory limit. Does nothing unless a
+     * client's statement is running, so applying log entries is never limited.
+     */
     synchronized void charge(long bytes) throws SqlFailure {
         try {
             if (run != null) {
                 account.charge(bytes);
             }
         } catch (SessionMemory.LimitException e) {
-            exceeded = e.failure(); // SQLite reports only a generic error for a function
+            // remember the cause for explain(), since SQLite reports a function's failure only as a generic error
+            exceeded = e.failure();
             throw e.failure();
         }
     }
@@ -105,7 +110,10 @@ final class StatementLimits {
         }
     }
 
-    /** Returns the client's failure if a limit may have caused {@code error} in the last statement; null if none did. */
+    /**
+     * Translates SQLite's {@code error} for the last statement into a failure that names the exceeded memory, disk or
+     * size limit. Returns null if no limit was involved.
+     */
     synchronized @Nullable SqlFailure explain(SqliteError error) {
         SqlFailure failure = exceeded;
         exceeded = null;
@@ -126,14 +134,20 @@ final class StatementLimits {
         return run;
     }
 
-    /** Marks this connection as unwatched and returns true if no statement has run since the previous call. */
+    /**
+     * Returns true if no statement has run since the previous call, and then notes that {@link ResourceWatchdog} no
+     * longer monitors this connection.
+     */
     synchronized boolean unwatchIfIdle() {
         watched = recent || run != null;
         recent = false;
         return !watched;
     }
 
-    /** Interrupts {@code target} if it still runs. SQLite then also ends the connection's open cursors, which belong to the same client. */
+    /**
+     * Interrupts the statement {@code target} if it is still running, and records {@code reason} as its failure. SQLite
+     * also aborts the connection's open cursors, which belong to the same client.
+     */
     synchronized void stop(Run target, SqlFailure reason) throws SQLException {
         if (run == target) {
             exceeded = reason;

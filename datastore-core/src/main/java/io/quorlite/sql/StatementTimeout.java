@@ -59,7 +59,7 @@ final class StatementTimeout implements AutoCloseable {
         }
     }
 
-    /** Cancels the scheduled check. */
+    /** Cancels the timer task that checks for an expired timeout. */
     @Override
     public synchronized void close() {
         if (check != null) {

@@ -1,19 +1,21 @@
 package io.quorlite.sql;
 
 /**
- * The properties of a statement, as determined by {@link StatementClassifier}.
+ * The properties of an SQL statement, as determined by {@link StatementClassifier}.
  *
  * @param sql the SQL to run, which for a few statements is a rewrite of the client's
- * @param counts whether it reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE} do
- * @param timeless the functions that must not read the current time in it, as a mask of {@link TimeFunction#bit}s
+ * @param counts whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE}
+ *     do
+ * @param timeless the date functions that must not read the current time in this statement, as a mask of
+ *     {@link TimeFunction#bit}s
  * @param asksSession whether it calls {@code last_insert_rowid()} or {@code changes()}
  * @param rowid its effect on {@code last_insert_rowid()}
  * @param mayFailHalfway whether it can fail and still keep earlier row changes, as with {@code OR FAIL}
  * @param changesSchema whether it can change the meaning or the plan of later statements
  * @param defersConstraints whether it can cause constraints to be checked only at commit
  * @param writesVirtualTable whether the statement or one of its triggers writes to a virtual table
- * @param valueBytesMax the limit for one value or row when a client runs the statement. SQLite cannot be interrupted
- *     between two expressions, so only this limit bounds the memory of a statement with many of them
+ * @param valueBytesMax the size limit for one value or row when a client runs the statement. It bounds the memory of a
+ *     statement with many large expressions, which SQLite cannot interrupt between two expressions
  */
 record StatementTraits(
         Role role,
@@ -37,8 +39,8 @@ record StatementTraits(
          */
         SAVEPOINT,
         /**
-         * {@code ANALYZE} of all tables. It is run table by table, because SQLite's own order can change after a
-         * restart.
+         * An {@code ANALYZE} of all tables. It is run table by table in name order, because the order that SQLite would
+         * choose can differ between members.
          */
         ANALYZE_ALL,
         BEGIN,
@@ -51,7 +53,7 @@ record StatementTraits(
     /** A statement's effect on {@code last_insert_rowid()}. */
     enum Rowid {
         STAYS,
-        /** The statement sets the value if it changes any row. */
+        /** The statement sets {@code last_insert_rowid()} whenever it changes a row, as a plain INSERT does. */
         SET,
         DEPENDS
     }

@@ -14,7 +14,8 @@ enum TimeFunction {
     TIMEDIFF;
 
     /**
-     * Returns this function's bit in a mask. Masks are stored in the Raft log, so the constants must not be reordered.
+     * Returns this function's bit in a bit mask of date and time functions. Such masks are stored in the Raft log, so
+     * the enum constants must not be reordered.
      */
     int bit() {
         return 1 << ordinal();

@@ -43,8 +43,8 @@ final class TimeFunctions {
     }
 
     /**
-     * Evaluates {@code CURRENT_TIMESTAMP}, {@code CURRENT_DATE} or {@code CURRENT_TIME}. SQLite itself rejects these in
-     * indexes.
+     * Evaluates {@code CURRENT_TIMESTAMP}, {@code CURRENT_DATE} or {@code CURRENT_TIME} at the statement's timestamp.
+     * Needs no check for use in an index, because SQLite itself rejects that.
      */
     @Nullable Object current(TimeFunction function) throws SQLException {
         return sqlite.call(function.sqlName(), text());

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution of one transaction of a commit group, on the leader or a follower. It runs in its own savepoint, gives
- * each statement its recorded time and seeded random numbers, and adds each result to the hash.
+ * Runs the write statements of one client transaction deterministically, on the leader or a follower. It opens a
+ * savepoint for the transaction, gives each statement its recorded time and seeded random numbers, and adds each result
+ * to the hash that members compare to detect divergence.
  */
 final class TransactionRun {
     private final SqlWriter writer;
@@ -26,7 +27,7 @@ final class TransactionRun {
     }
 
     /**
-     * Opens the transaction's savepoint and runs the statements recorded so far.
+     * Opens the SQLite savepoint of a client transaction, and runs {@code statements} in it.
      *
      * @param baseHash the hash of all earlier results
      */
@@ -69,9 +70,10 @@ final class TransactionRun {
     record Outcome(long changes, @Nullable SqliteError error, boolean undidAll) {}
 
     /**
-     * Runs a statement and adds its outcome to the hash.
+     * Runs a statement, and adds its rows and result code to the running result hash.
      *
-     * @throws SQLException if it fails for a machine-specific reason, which leaves its effects unknown
+     * @throws SQLException if it fails for a reason specific to this machine, such as an I/O error, which leaves its
+     *     effects unknown
      */
     Outcome run(SqlStatement statement, RowSink answers) throws SQLException {
         SeededRandom numbers = SeededRandom.ofStatement(seed, statements++);

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of a client's transaction, and a hash of the results that the client received. If a replay on a later
- * state gives the same results, the transaction can be serialized at that state. Not thread-safe.
+ * The statements of a client's transaction, and a hash of the results that the client received. Used for optimistic
+ * validation: if replaying the statements on a newer database state gives the same results, the transaction can
+ * continue on that state and stay serializable. Not thread-safe.
  */
 final class TransactionTranscript {
     /** The maximum size of the recorded SQL strings and parameters. A larger transaction cannot be replayed. */
@@ -67,8 +68,8 @@ final class TransactionTranscript {
     }
 
     /**
-     * Sets whether the client receives {@link SqlResult#lastRowid} from now on. If not, a replay may produce different
-     * rowids.
+     * Sets whether the client receives {@link SqlResult#lastRowid} for the following statements. If not, rowids are
+     * left out of the result hash, so a replay that assigns different rowids causes no conflict.
      */
     void setReturnRowids(boolean told) {
         rowids = told;
@@ -114,7 +115,7 @@ final class TransactionTranscript {
             throws SqlFailure {
         SqlResult result;
         try {
-            // Classify on every execution, because the schema may have changed.
+            // Look up the statement's traits on every execution, because the schema may have changed.
             result = answering.execute(answering.traits(sql), parameters, timeMillis, statements.size());
         } catch (SqlFailure failure) {
             if (failure.kind() == SqlFailure.Kind.STATEMENT) {
@@ -166,11 +167,13 @@ final class TransactionTranscript {
                         throw failure.code() == 0
                                 ? changed()
                                 : SqlFailure.conflict("cannot replay the transaction: "
-                                        + failure.getMessage()); // the original run did not fail this way
+                                        // a conflict, because the statement did not fail like this the first time
+                                        + failure.getMessage());
                     default -> throw failure;
                 }
             } finally {
-                account.settle(usedBytes); // the rows are only hashed
+                // release the memory of the replayed rows, which are needed only for the hash
+                account.settle(usedBytes);
             }
         }
         if (!isComplete() || again.resultHash.value() != resultHash.value()) {

@@ -11,25 +11,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A buffer of the commit groups that a database has received but not yet applied. If the database is replaced, its
- * replacement applies them, because a snapshot takes long to transfer and lacks the entries committed meanwhile.
- * Thread-safe.
+ * A buffer of the commit groups (batches of SQL transactions) that an SQL database has received from the log but not
+ * yet applied. It matters while the database waits for a snapshot: the transfer takes long, and the groups committed
+ * meanwhile must be applied on top of the snapshot. Thread-safe.
  */
 final class UnappliedCommitGroups implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UnappliedCommitGroups.class);
 
     /**
-     * The limit of the in-memory part, above what the apply queue of a healthy database can hold. Further groups spill
-     * to disk.
+     * The maximum bytes of unapplied commit groups to keep in memory; further ones spill to disk. Larger than the
+     * capacity of the {@link ApplyQueue}, so a healthy database never spills.
      */
     private static final long MEMORY_BYTES_MAX = 128L << 20;
 
     /**
-     * The limit of the spill file. Beyond it, all buffered groups are discarded, and the snapshot must contain them.
+     * The maximum size of the file to which unapplied commit groups spill. If it is exceeded, all buffered groups are
+     * discarded, and the database needs a snapshot that is recent enough to include them.
      */
     private static final long FILE_BYTES_MAX = 16L << 30;
 
-    /** The amount read back from the spill file at a time. */
+    /** The bytes of commit groups that {@link #take} reads from the spill file at a time. */
     private static final long READ_BYTES = 16L << 20;
 
     /**
@@ -43,7 +44,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
     private final LongSupplier diskBytes;
     private final ArrayDeque<Entry> groups = new ArrayDeque<>(); // the oldest groups; newer ones are in the file
     private long bytes;
-    private long fileBytes; // measured as heap size
+    private long fileBytes; // the heap size that the groups in the file would have
     private long discardedIndex;
     private long lastIndex;
     private boolean closed;
@@ -102,8 +103,8 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Removes and returns a batch of the oldest commit groups, for the replacement database. Returns an empty list if
-     * none is left.
+     * Removes and returns a batch of the oldest commit groups, so that the repaired or reopened database can apply
+     * them. Returns an empty list if none is left.
      */
     synchronized List<Entry> take() throws IOException {
         while (!file.isEmpty() && bytes < READ_BYTES) {
@@ -119,8 +120,8 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Discards everything after a failed replacement has taken some groups. The next snapshot must contain all groups
-     * received so far.
+     * Discards all buffered commit groups, and advances {@link #discardedIndex} past them. Called if reopening the
+     * database failed after some groups were taken; the next snapshot must then include all groups received so far.
      */
     synchronized void discard() {
         discardedIndex = lastIndex;

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a query that its client has not fetched yet. SQLite produces them on demand, on a connection that keeps
- * its read snapshot until then. Not thread-safe.
+ * The rows of a query that its client has not fetched yet. SQLite produces them on demand, so the query's connection
+ * keeps its read transaction open until all are fetched. Not thread-safe.
  */
 final class UnreadRows {
     private final SqlReader reader;
@@ -114,7 +114,7 @@ final class UnreadRows {
         try {
             query.close(failed);
         } catch (SQLException e) {
-            // the statement is released with its connection at the latest
+            // Safe to ignore: closing the connection releases the statement.
         } finally {
             whenClosed.run();
         }

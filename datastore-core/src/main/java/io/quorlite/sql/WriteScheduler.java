@@ -10,24 +10,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduler of a database's write lock. On the leader, clients get the lock in arrival order. On every member,
- * applying a log entry takes priority.
+ * The scheduler of an SQL database's write lock. On the leader, clients' transactions get the lock in arrival order. On
+ * every member, applying a log entry takes priority.
  *
- * <p>Transactions that finish while others are queued form a commit group. The group is proposed when the queue is
- * empty, when the group is large, or when many transactions have joined it without changing anything. No client writes
- * until its outcome is known. A transaction that may have seen the group's changes is not acknowledged before then
- * either.
+ * <p>Transactions that finish while others are queued form a <i>commit group</i>, which is replicated as one log entry.
+ * The group is proposed when the queue is empty, when the group is large, or when many transactions have joined it
+ * without changing anything. No client writes until the group's outcome is known. A transaction that may have seen the
+ * group's changes is not acknowledged before then either.
  *
- * <p>A transaction is preempted if it holds the write lock while its client is idle and other transactions are queued.
- * It is rolled back, and its statements are replayed on the client's next call. A transaction is also preempted if it
- * delays finished transactions in the same commit group; it then runs first in the next group. The waiting threads do
- * the preempting, so there is no timer thread.
+ * <p>A transaction is <i>preempted</i> if it holds the write lock while its client is idle and other transactions are
+ * queued. It is rolled back, and its statements are replayed on the client's next call. A transaction is also preempted
+ * if it delays finished transactions in the same commit group; it then runs first in the next group. The waiting
+ * threads do the preempting, so there is no timer thread.
  *
  * <p>Thread-safe. Clients' own threads run their statements; see {@link LeaderTransactions}. The internal lock guards
  * only the scheduling state, and is not held while statements run.
  */
 final class WriteScheduler {
-    /** How long a finished transaction waits for further transactions to join its commit group. */
+    /**
+     * The longest time for which a finished transaction waits for other transactions to finish and share its log entry
+     * (group commit).
+     */
     static final long GROUP_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long LOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -40,14 +43,16 @@ final class WriteScheduler {
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<ScheduledTransaction> waiting = new ArrayDeque<>();
     private final CommitWaiters finished = new CommitWaiters();
-    private @Nullable ScheduledTransaction holder; // while a group is replicating: the transaction that resumes first
+    // holds the write lock; while a commit group is replicating, the transaction that gets the lock next
+    private @Nullable ScheduledTransaction holder;
     private final WriterUse use;
-    private @Nullable CommitGroup sealed; // the group whose outcome is pending
-    private @Nullable CommitGroup unproposed; // the sealed group, until it is proposed
+    private @Nullable CommitGroup sealed; // the closed commit group whose replication outcome is pending
+    private @Nullable CommitGroup unproposed; // a closed commit group that has not been proposed yet
     private long lastForeignSequence; // sequence number of the last group from another leader
     private long term; // the current or last term in which this member was the leader
     private @Nullable SqlFailure closed = SqlFailure.leaderChanged();
-    private @Nullable SqlFailure broken; // like closed, but permanent
+    // if not null, the permanent failure with which writes are rejected; open() does not clear it
+    private @Nullable SqlFailure broken;
     private volatile long groupWaitNanos = GROUP_WAIT_NANOS;
 
     /**
@@ -84,7 +89,10 @@ final class WriteScheduler {
         }
     }
 
-    /** Returns whether another leader's commit group was applied after the state on which the transaction ended. */
+    /**
+     * Returns whether a transaction that wrote nothing may have read stale data, because a commit group of another
+     * leader has been applied since the database version that it read.
+     */
     boolean isOutdated(ScheduledTransaction turn) {
         lock.lock();
         try {
@@ -197,7 +205,10 @@ final class WriteScheduler {
         }
     }
 
-    /** Wakes the first queued transaction, unless it is already monitoring the lock holder for preemption. */
+    /**
+     * Wakes the first transaction in the queue for the write lock, so that its thread starts checking whether the lock
+     * holder is idle for too long. Does nothing if that thread is already checking.
+     */
     private void ensureMonitored() {
         ScheduledTransaction first = waiting.peek();
         if (first != null && !first.watches) {
@@ -225,8 +236,10 @@ final class WriteScheduler {
     }
 
     /**
-     * Waits for a signal. If {@code watches} is set, wakes early and preempts a lock holder that has been idle too
-     * long.
+     * Blocks the thread of {@code turn} until it is signalled, for at most {@code nanosMax}.
+     *
+     * @param watches whether this thread also monitors the holder of the write lock: it then wakes early, and rolls the
+     *     holder back if that client has been idle too long
      */
     private void watch(ScheduledTransaction turn, boolean watches, long nanosMax) throws InterruptedException {
         turn.watches = watches;
@@ -258,8 +271,9 @@ final class WriteScheduler {
     }
 
     /**
-     * Rolls back a transaction that is already preempted, which needs no work on the write connection. Returns false if
-     * it is not preempted, or if it must be replayed because its client may have seen changes that were then lost.
+     * Handles a client's rollback if the transaction is currently preempted, that is, already rolled back in SQLite to
+     * let others run. Returns false, and does nothing, if the transaction is not preempted, or if it may have read
+     * changes that then failed to commit; the caller must then take the normal path, which replays it.
      */
     boolean endPreempted(ScheduledTransaction turn) {
         lock.lock();
@@ -270,7 +284,8 @@ final class WriteScheduler {
             turn.ended = true;
             turn.settled = turn.seen == ScheduledTransaction.Seen.KEPT;
             if (!turn.settled) {
-                turn.worked(0); // from now on it waits for the commit group that it saw
+                // restart the idle timer, which now measures the wait for the commit group whose changes it read
+                turn.worked(0);
                 finished.add(turn);
             }
             if (holder == turn) {
@@ -291,7 +306,8 @@ final class WriteScheduler {
             } else {
                 turn.seen = ScheduledTransaction.Seen.KEPT; // it has seen only committed data
             }
-            turn.leaveGroup(); // first, because the undo releases the lock and another thread might abandon it too
+            // do this first: undo() releases the lock, and another thread could then roll the transaction back again
+            turn.leaveGroup();
             use.undo(openGroup()::abandon);
         }
     }
@@ -321,7 +337,7 @@ final class WriteScheduler {
                 fail(turn, failure);
             }
             if (turn.ended) {
-                turn.commitFailure = closed; // the scheduler may have closed during the undo
+                turn.commitFailure = closed; // null unless writes were stopped while a rollback had released the lock
                 turn.settled = closed != null || openGroup().size() == 0;
                 turn.baseSequence =
                         openGroup().size() == 0 ? replica.position().sequence() : ScheduledTransaction.NO_SEQUENCE;
@@ -346,7 +362,10 @@ final class WriteScheduler {
         }
     }
 
-    /** Replaces {@link #leave} if the state of the open commit group is unknown: rolls the group back, and fails all its transactions. */
+    /**
+     * Rolls back the open commit group after an error that leaves its state unknown, and fails all its transactions
+     * with {@code reason}. Call it instead of {@link #leave}.
+     */
     void abort(ScheduledTransaction turn, SqlFailure reason) {
         locked(() -> {
             turn.leaveGroup();
@@ -372,7 +391,10 @@ final class WriteScheduler {
         }
     }
 
-    /** If the write connection is free, wakes the next queued transaction or seals the commit group. */
+    /**
+     * If the write connection is free, either wakes the next transaction that is waiting for the write lock, or closes
+     * the open commit group so that it can be proposed.
+     */
     private void scheduleNext() {
         if (closed != null || !isFree()) {
             return;
@@ -396,8 +418,8 @@ final class WriteScheduler {
     }
 
     /**
-     * Proposes the sealed commit group, if it has not been proposed yet. The caller must hold the lock exactly once; it
-     * is released during the proposal.
+     * Proposes the closed commit group to the Raft log, if there is one that has not been proposed yet. The caller must
+     * hold this scheduler's reentrant lock exactly once, because the lock is released during the proposal.
      */
     private void proposeSealed() {
         CommitGroup round = unproposed;
@@ -408,14 +430,18 @@ final class WriteScheduler {
             try {
                 log.propose(round, madeIn, () -> lose(round));
             } catch (RuntimeException | Error e) {
-                failed(e); // the outcome is unknown, and would never be reported
+                // reject all writes: the commit group may or may not be in the log, and no callback will tell
+                failed(e);
             } finally {
                 lock.lock();
             }
         }
     }
 
-    /** Waits for the outcome of the commit group that contains the transaction, or whose changes it may have seen. */
+    /**
+     * Waits until the commit group that contains the transaction, or whose uncommitted changes it may have read, has
+     * committed or failed. Throws that group's failure, or an unknown outcome after a timeout.
+     */
     void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
         lock.lock();
         try {
@@ -424,7 +450,8 @@ final class WriteScheduler {
                 if (left <= 0) {
                     throw SqlFailure.unknown();
                 }
-                boolean watches = sealed == null && finished.isFirst(turn); // on behalf of the whole group
+                // the first waiting transaction closes the commit group when it is due
+                boolean watches = sealed == null && finished.isFirst(turn);
                 watch(turn, watches, left);
                 if (watches && sealed == null && !turn.settled && turn.idleNanos() >= groupWaitNanos) {
                     closeGroupNow();
@@ -444,7 +471,10 @@ final class WriteScheduler {
         }
     }
 
-    /** Preempts the lock holder, because the commit group has waited long enough for it. */
+    /**
+     * Closes the open commit group after its finished transactions have waited long enough. A transaction that still
+     * holds the write lock is interrupted or rolled back, and is replayed in the next group.
+     */
     private void closeGroupNow() {
         ScheduledTransaction slow = use.client();
         if (slow != null) {
@@ -456,13 +486,15 @@ final class WriteScheduler {
     }
 
     /**
-     * Proposes the commit group without the transaction {@code next}, which is preempted and resumes first afterwards.
+     * Proposes the open commit group without its unfinished transaction {@code next}. That transaction is rolled back,
+     * and is the first to run after the group has been replicated.
      */
     private void proposeWithout(@Nullable ScheduledTransaction next) {
         if (next != null) {
             abandon(next);
         }
-        if (closed == null && use.isFree()) { // otherwise a log entry or a close has intervened
+        if (closed == null && use.isFree()) {
+            // otherwise a log entry took the connection, or writes were stopped, during the rollback
             seal();
             proposeSealed();
         }
@@ -492,7 +524,9 @@ final class WriteScheduler {
             term = newTerm;
             closed = broken;
             if (old) {
-                discardSealed(); // a group from an earlier term that has not arrived by now never will
+                // a commit group proposed in an earlier term can no longer commit, since all earlier entries are
+                // applied
+                discardSealed();
             }
         });
     }
@@ -545,12 +579,14 @@ final class WriteScheduler {
             if (!replica.follows(round)) {
                 return ApplyResult.STALE;
             }
-            if (sealed != null && sealed.isSame(round)) { // use our field: the replica clears its own without the lock
+            if (sealed != null && sealed.isSame(round)) {
+                // not the replica's copy of the sealed group, which changes without this lock
                 use.begin(null); // our own group, so no transaction has to be aborted
             } else {
                 abortHolder(SqlFailure.conflict(
                         "the leader changed, and another leader's transaction committed first; retry the transaction"));
-                // certain to have failed, even if applying the other group fails
+                // Fail the waiting clients now: another leader's commit group has won, so theirs cannot commit, even if
+                // applying the winner fails.
                 finished.settle(SqlFailure.leaderChanged());
                 sealed = null;
                 use.takeOver();
@@ -581,7 +617,10 @@ final class WriteScheduler {
         return met;
     }
 
-    /** Returns the error for the clients of a group that could not commit. In a group of several, the transaction at fault is unknown. */
+    /**
+     * Returns the error for the clients of a commit group whose SQLite COMMIT failed. A group's only transaction gets
+     * SQLite's error; several transactions all get a retryable conflict, because it is unknown which one is at fault.
+     */
     private static SqlFailure commitFailure(CommitGroup round, SqliteError error) {
         return round.transactions().size() == 1
                 ? error.failure()
@@ -589,7 +628,10 @@ final class WriteScheduler {
                         "the transaction's commit group could not commit (" + error.message() + "); retry it");
     }
 
-    /** Aborts the transaction that holds the write lock or is due to resume first. */
+    /**
+     * Aborts the transaction that holds the write lock, or for which the lock is reserved while a commit group is
+     * replicating.
+     */
     private void abortHolder(SqlFailure reason) {
         if (holder != null) {
             holder.abortReason = reason;

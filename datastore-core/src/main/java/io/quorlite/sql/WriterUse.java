@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current user of a database's write connection: a client that holds the write lock, or internal work such as
- * applying a log entry, which takes priority and interrupts clients. Guarded by the lock of {@link WriteScheduler}.
+ * Tracks the user of an SQL database's single write connection: a client that holds the write lock, or internal work
+ * such as applying a log entry. Internal work takes priority and interrupts clients. Guarded by the lock of
+ * {@link WriteScheduler}.
  */
 final class WriterUse {
     private static final long INTERRUPT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -68,8 +69,8 @@ final class WriterUse {
     }
 
     /**
-     * Runs a rollback on the write connection. The caller must hold the lock exactly once; it is released meanwhile,
-     * because a rollback may take long.
+     * Runs a rollback on the write connection. The caller must hold the {@link WriteScheduler}'s reentrant lock exactly
+     * once, because the lock is released during the rollback, which may take long.
      */
     void undo(Rollback undoing) {
         begin(null);

@@ -17,17 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 
 /**
- * Checkpoints the WAL into the database file on a background thread with its own connection, and syncs both files on
- * demand.
+ * Checkpoints SQLite's WAL into the database file on a background thread with its own connection, and syncs both files
+ * on demand.
  *
- * <p>It syncs in small steps, because the Raft log's sync, which every write waits for, queues on the disk after any
- * sync issued here. The WAL is most of what a checkpoint would sync, so it is synced while it grows, unless writes
- * arrive one at a time.
+ * <p>It syncs often and in small amounts, because a large sync would occupy the disk and delay the Raft log's sync,
+ * which every write waits for. In particular, it syncs the WAL between checkpoints, unless writes arrive one at a time.
  *
  * <p>A passive checkpoint blocks no reader or writer. While checkpoints keep up, SQLite resets the WAL automatically.
- * Under steady load there are always newer frames, so the WAL grows until the writer completes a checkpoint itself,
- * between two batches. It does so right after a passive checkpoint, when little is left to copy. The WAL is reset but
- * not truncated, to avoid allocating its blocks again.
+ * Under steady load there are always newer frames, so the WAL grows until the writer thread completes a checkpoint
+ * itself, between two transactions. It does so right after a passive checkpoint, when little is left to copy. The WAL
+ * is reset but not truncated, to avoid allocating its blocks again.
  *
  * <p>Thread-safe; only the writer thread may call {@link #batchCommitted}.
  */
@@ -39,18 +38,22 @@ public final class Checkpointer implements AutoCloseable {
     private static final long PASSIVE_BYTES = 1L << 20;
 
     /**
-     * The checkpoint threshold if batches have only one or two writes. Each checkpoint then delays just one write, so
-     * few long checkpoints delay fewer writes. With many writes in flight, all of them wait, and short checkpoints are
-     * better.
+     * The number of written bytes that triggers a passive checkpoint under light load, when each commit holds only one
+     * or two writes. A checkpoint then delays only about one write however long it takes, so rare, long checkpoints are
+     * best. Under heavy load many writes wait for each checkpoint, and the lower {@link #PASSIVE_BYTES} applies.
      */
     private static final long PASSIVE_BYTES_OF_SMALL_BATCHES = 16L << 20;
 
-    /** The size below which a batch is small: the two pages that every batch writes, plus a little. */
+    /**
+     * The mean number of bytes written per batch of log entries below which the load counts as light. It is the two
+     * pages that every batch writes, plus 4 KiB.
+     */
     private static final long SMALL_BATCH_BYTES = 2L * DatabasePages.BYTES + (4 << 10);
 
     /**
-     * The mean number of entries per batch below which only checkpoints sync the WAL. Frequent small syncs would delay
-     * one in 20 writes of a sequential client, whereas checkpoints delay fewer than one in 500.
+     * The mean number of log entries per applied batch below which writes count as sequential, and the WAL is not
+     * synced between checkpoints. Such syncs would delay one in 20 writes of a sequential client, whereas checkpoints
+     * alone delay fewer than one in 500.
      */
     private static final double LONE_BATCH_ENTRIES = 1.25;
 
@@ -63,7 +66,10 @@ public final class Checkpointer implements AutoCloseable {
     /** The WAL size at which the writer blocks for a checkpoint if the disk is nearly full. */
     public static final long WAL_BYTES_LOW_DISK = 4L << 20;
 
-    /** How long the writer waits for older reads before a WAL reset. If they take longer, it retries later. */
+    /**
+     * How long the writer thread waits for readers that still use the WAL before it resets the WAL. If they take
+     * longer, the reset is retried later.
+     */
     private static final int RESTART_WAIT_MILLIS = 2;
 
     private static final int RESTART_WAIT_MILLIS_AT_LIMIT = 50;
@@ -94,8 +100,8 @@ public final class Checkpointer implements AutoCloseable {
     private volatile boolean restartDue;
 
     /**
-     * The WAL size at which to attempt a reset. Raised after a reader blocked one, so that a long read does not cause
-     * an attempt at every checkpoint.
+     * The WAL size at which to attempt the next WAL reset. Raised after a reader has blocked a reset, so that one long
+     * read does not cause a failed attempt at every checkpoint.
      */
     private volatile long restartFromBytes = WAL_BYTES_MAX;
 
@@ -178,16 +184,17 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Reports a committed batch of log entries that wrote about {@code bytes}. Must be called between batches, because
-     * it may reset the WAL.
+     * Reports that a batch of {@code entries} log entries was committed and wrote about {@code bytes} bytes, which may
+     * trigger a sync or checkpoint. Must not be called inside a transaction, because it may reset the WAL.
      */
     public void batchCommitted(long entries, long bytes) {
         committed(1, entries, bytes);
     }
 
     /**
-     * Reports several batches that were committed in one transaction. Must be called between transactions, because it
-     * may reset the WAL.
+     * Reports an SQLite commit that contained {@code batches} batches with {@code entries} log entries in total, and
+     * wrote about {@code bytes} bytes. May trigger a sync or checkpoint. Must not be called inside a transaction,
+     * because it may reset the WAL.
      */
     public void committed(long batches, long entries, long bytes) {
         bytesSincePassive += bytes;
@@ -231,7 +238,8 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Resets the WAL, so that the next batch writes from its start. Unlocks {@link #running}.
+     * Checkpoints the whole WAL and resets it, so that the next transaction writes from its start. The caller must hold
+     * the lock {@link #running}, which this method releases.
      *
      * @return false if an older reader prevented the reset
      */
@@ -282,7 +290,7 @@ public final class Checkpointer implements AutoCloseable {
         }
         checkpointDue = false;
         long frames = checkpoint();
-        // Leaves little for the writer to sync when it completes the checkpoint.
+        // Sync now, so that the writer thread has little to sync when it later resets the WAL.
         database.syncFile();
         restartDue = frames * frameBytes >= restartFromBytes;
     }
@@ -338,8 +346,8 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /**
-     * Waits for the background work. Returns at once on the checkpoint thread itself, which closes the store after a
-     * fatal error.
+     * Waits until {@link #run} has finished, simply by acquiring the same monitor. Does not deadlock if the checkpoint
+     * thread itself closes the store after a fatal error, because the monitor is reentrant.
      */
     private synchronized void awaitWork() {}
 }

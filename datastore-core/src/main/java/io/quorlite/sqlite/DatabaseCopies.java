@@ -33,10 +33,16 @@ public final class DatabaseCopies {
     /** The URI parameter for a file that never changes. SQLite then uses no locks and creates no WAL or other files. */
     private static final String IMMUTABLE = "?immutable=1";
 
-    /** A copy must leave 1/16 of its size free on the disk, because the member keeps writing meanwhile. */
+    /**
+     * A database is copied only if 1/{@code FREE_SHARE} of its size stays free on the disk afterwards, because the
+     * member keeps writing meanwhile.
+     */
     private static final int FREE_SHARE = 16;
 
-    /** The number of SQLite bytecode instructions between two calls of the throttle: some tens of microseconds. */
+    /**
+     * The number of SQLite bytecode instructions between two calls of the {@link Throttle} that slows down background
+     * work on a database copy. Corresponds to some tens of microseconds.
+     */
     private static final int STEP_INSTRUCTIONS = 1_000;
 
     // The size of SQLite's file header, and offsets in it. The page count is valid only if the counters at CHANGES_AT
@@ -47,7 +53,10 @@ public final class DatabaseCopies {
     private static final int PAGES_AT = 28;
     private static final int COUNTED_AT = 92;
 
-    /** Matches table names that start like a number, which {@code quick_check} would parse as its error limit. */
+    /**
+     * Matches table names that start like a number. {@code PRAGMA quick_check(name)} cannot check such a table, because
+     * SQLite parses the argument as the maximum number of errors.
+     */
     private static final Pattern LIKE_A_NUMBER = Pattern.compile("[+-]?[0-9]");
 
     private DatabaseCopies() {}
@@ -114,7 +123,10 @@ public final class DatabaseCopies {
         return (pageBytes == 1 ? 1L << 16 : pageBytes) * (numbers.getInt(PAGES_AT) & 0xffffffffL);
     }
 
-    /** Opens a copy read-only. Nothing else may have it open. The caller closes the connection. */
+    /**
+     * Opens a copy of a database read-only and without locking, so no other connection may have the file open. The
+     * caller closes the connection.
+     */
     public static Connection open(Path copy) throws SQLException {
         return SqliteDatabase.connectReader(copy, IMMUTABLE);
     }
@@ -136,8 +148,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * A progress handler that runs a step periodically while SQLite works. An exception must not propagate through
-     * SQLite's C code, so it is stored and the statement is aborted.
+     * An SQLite progress handler that periodically runs a callback, such as a throttle, during a long statement. An
+     * exception must not propagate through SQLite's C code, so it is stored and the statement is aborted.
      */
     private static final class Steps extends ProgressHandler {
         private final Step step;
@@ -170,7 +182,8 @@ public final class DatabaseCopies {
     public static Connection openForChange(Path copy) throws SQLException {
         Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // first, so that a WAL needs no shared-memory file
+            // set this first, so that reading an existing WAL creates no shared-memory file
+            statement.execute("PRAGMA locking_mode = EXCLUSIVE");
             statement.execute("PRAGMA journal_mode = MEMORY");
             statement.execute("PRAGMA synchronous = OFF");
             return connection;
@@ -186,7 +199,8 @@ public final class DatabaseCopies {
     public static Connection openDurably(Path copy) throws SQLException {
         Connection connection = SqliteDatabase.connect(copy, "", false, SqliteDatabase.COPY_CACHE_KIB);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA locking_mode = EXCLUSIVE"); // first, so that a WAL needs no shared-memory file
+            // set this first, so that reading an existing WAL creates no shared-memory file
+            statement.execute("PRAGMA locking_mode = EXCLUSIVE");
             statement.execute("PRAGMA journal_mode = DELETE");
             statement.execute("PRAGMA synchronous = FULL");
             return connection;
@@ -222,8 +236,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Writes all rows to a new file with {@code VACUUM INTO}, which leaves no trace of deleted rows. The end of the
-     * file is not synced.
+     * Writes all rows to a new file with {@code VACUUM INTO}, which leaves no trace of deleted rows. The file is synced
+     * periodically while it grows, but the caller must do the final sync.
      *
      * @param target a missing or empty file
      */
@@ -244,8 +258,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Estimates the size of a vacuumed copy. Free pages are excluded: after a restore they can be as large as the
-     * backup.
+     * Estimates the size of the file that {@code VACUUM INTO} would write: the bytes of the pages in use. Free pages
+     * must not be counted, because after an online restore they can be as large as the data.
      */
     static long vacuumedBytes(Connection source) throws SQLException {
         return new DatabasePages(source).size().inUseBytes();
@@ -267,8 +281,8 @@ public final class DatabaseCopies {
     }
 
     /**
-     * Checks a copy's B-trees. Skips the checks of virtual tables, because a full-text index reports corruption if
-     * clients merely changed its content table.
+     * Checks the B-trees of a database copy with {@code PRAGMA quick_check}. Skips virtual tables: a full-text index
+     * reports corruption if a client has merely changed its external content table.
      *
      * @throws CorruptDatabaseException if a B-tree is corrupt
      */

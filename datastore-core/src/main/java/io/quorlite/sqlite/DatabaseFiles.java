@@ -41,8 +41,8 @@ public final class DatabaseFiles {
     private DatabaseFiles() {}
 
     /**
-     * Returns whether the file is in WAL mode, so that a {@code -wal} file shows when it is open. In other modes, no
-     * file shows that.
+     * Returns whether the header of the database {@code file} specifies WAL mode. Only in that mode can a caller detect
+     * that the database is open, by the presence of its {@code -wal} file.
      */
     public static boolean isWalMode(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -86,14 +86,20 @@ public final class DatabaseFiles {
         finishInstall(file);
     }
 
-    /** Returns whether the database file exists, or a committed replacement is waiting to be installed. */
+    /**
+     * Returns whether the database file exists, or will exist once an interrupted {@link #replace} is completed from
+     * its {@code .install} file.
+     */
     public static boolean exists(Path file) {
         return Files.exists(file) || Files.exists(sibling(file, ".install"));
     }
 
-    /** Completes an interrupted replacement that had reached its commit point. Must be called before every open. */
+    /**
+     * Completes a {@link #replace} that a crash interrupted after the new file was renamed to {@code .install}. Must be
+     * called before every open.
+     */
     static void finishInstall(Path file) throws IOException {
-        Files.deleteIfExists(sibling(file, PARTIAL_SUFFIX)); // a partial copy from before the commit point
+        Files.deleteIfExists(sibling(file, PARTIAL_SUFFIX)); // an incomplete copy left by an interrupted replace()
         Path decided = sibling(file, ".install");
         if (!Files.exists(decided)) {
             return;

@@ -9,9 +9,10 @@ import java.sql.Statement;
 /** Counts a database's pages on one connection. Not thread-safe; its statements close with the connection. */
 public final class DatabasePages {
     /**
-     * The page size of a new database. An existing database keeps its own; see {@link #bytes}. This is a compromise. A
-     * commit writes whole pages to the WAL, which favours small pages. The overhead for each page hardly depends on its
-     * size, which favours large pages under heavy write load.
+     * The SQLite page size of a new database, in bytes. An existing database keeps its own; see {@link #bytes}.
+     *
+     * <p>8 KiB is a compromise. Every commit writes whole pages to the WAL, so small pages suit small writes. SQLite's
+     * cost per page hardly depends on the page size, so large pages suit a heavy write load.
      */
     public static final int BYTES = 8192;
 

@@ -1,6 +1,6 @@
 package io.quorlite.sqlite;
 
-/** Thrown before a copy is started if the disk lacks space for it. */
+/** Thrown instead of starting to copy a database, if the disk lacks space for the copy. */
 public final class InsufficientSpaceException extends StorageException {
     private static final long serialVersionUID = 1;
 

@@ -29,8 +29,9 @@ public final class ReadConnection<R> implements AutoCloseable {
     }
 
     /**
-     * Begins a transaction before the second query of a read. One transaction is cheaper for several queries, but a
-     * pure cost for a single one. The first query may therefore see an older state than the later ones.
+     * Counts the queries of the current read operation, and begins an SQLite transaction before the second. An explicit
+     * transaction makes several queries cheaper, but only slows down a single one. The first query may therefore see an
+     * older state than the later ones.
      */
     private void beforeQuery() {
         if (queries == 1) {

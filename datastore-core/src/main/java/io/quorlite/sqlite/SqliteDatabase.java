@@ -31,7 +31,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     /** The size to which SQLite truncates a larger WAL file when it resets the WAL. */
     private static final long WAL_KEPT_BYTES = Checkpointer.WAL_BYTES_MAX + Checkpointer.WAL_BYTES_MAX / 4;
 
-    /** The page cache size for bulk work on a copy. */
+    /** The size of SQLite's page cache, in KiB, for bulk changes to a database copy such as a backup. */
     static final int COPY_CACHE_KIB = 16 << 10;
 
     /**
@@ -47,7 +47,7 @@ public final class SqliteDatabase<R> implements AutoCloseable {
         static final Caches DEFAULT = new Caches(WRITER_CACHE_KIB, READER_CACHE_KIB);
     }
 
-    /** The busy timeout. Only another process can hold a lock for this long. */
+    /** SQLite's busy timeout. It is only expected to expire if another process has locked the database. */
     private static final int BUSY_MILLIS = 10_000;
 
     private final Path file;

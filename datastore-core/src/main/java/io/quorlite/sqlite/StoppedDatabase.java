@@ -24,8 +24,9 @@ public final class StoppedDatabase {
     private StoppedDatabase() {}
 
     /**
-     * Reads from the database without modifying any of its files. After a crash, SQLite would write recovery files even
-     * for a read, so it is given a temporary hard link to the file and a copy of the WAL.
+     * Reads from the database of a stopped member without modifying any of its files. After a crash, even a read makes
+     * SQLite recover the WAL and write files. SQLite is therefore given a temporary hard link to the database file and
+     * a copy of the WAL.
      *
      * @return the result; null if the file is missing or about to be replaced, or the file system does not support hard
      *     links
@@ -81,8 +82,8 @@ public final class StoppedDatabase {
     }
 
     /**
-     * Returns the path of the temporary hard link. It is in the same directory, because the database may be on its own
-     * file system.
+     * Returns the path of the temporary hard link through which {@link #read} opens {@code file}. It is in the same
+     * directory, because a hard link cannot cross file systems.
      */
     private static Path linkPath(Path file) {
         return DatabaseFiles.sibling(file, ".looked-at");

@@ -6,21 +6,27 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A throttle for background work on a copy, which leaves CPU and disk capacity to the serving member. After each short
- * slice of work during which the member had writes, it sleeps for several times the slice's duration. Sleeps thus grow
- * on a busy machine, and are skipped if there are no writes. Not thread-safe; an interrupted thread does not sleep.
+ * Slows down background work on a database copy, such as writing or verifying a backup, to leave CPU and disk capacity
+ * for clients. After every 5 ms or so of work, if the member has applied writes meanwhile, it sleeps for several times
+ * as long as it worked. Not thread-safe; an interrupted thread does not sleep.
  */
 public final class Throttle {
-    /** The sleep time as a multiple of the work time. The work then takes a twelfth of two busy cores. */
+    /**
+     * The sleep time as a multiple of the preceding work time. The throttled work then uses at most a sixth of one
+     * core.
+     */
     private static final int SLEEP_FACTOR = 5;
 
     /**
-     * The length of a work slice: long enough to amortize the wake-up, and short enough not to delay other threads
-     * much.
+     * How long throttled work runs between two sleeps: long enough to amortize the wake-up, and short enough not to
+     * delay other threads much.
      */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The longest sleep, which matters after an unusually long slice such as a wait for the disk. */
+    /**
+     * The upper limit of one sleep. Sleeps are proportional to the preceding work time, which can be long if the thread
+     * waited for the disk.
+     */
     private static final long SLEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final @Nullable LongSupplier writes; // null if unthrottled
@@ -32,7 +38,7 @@ public final class Throttle {
         this.seen = writes == null ? 0 : writes.getAsLong();
     }
 
-    /** Returns a throttle that never sleeps, for work that something is waiting for. */
+    /** Returns a throttle that never sleeps, for urgent work. */
     public static Throttle none() {
         return new Throttle(null);
     }
@@ -46,7 +52,10 @@ public final class Throttle {
         return new Throttle(writes);
     }
 
-    /** Sleeps if a work slice has ended and there were writes during it. Should be called frequently. */
+    /**
+     * Sleeps if at least 5 ms have passed since the last sleep or check, and the member has applied writes in that
+     * time. The throttled work should call this frequently.
+     */
     public void step() {
         long worked = System.nanoTime() - began;
         if (writes == null || worked < SLICE_NANOS) {

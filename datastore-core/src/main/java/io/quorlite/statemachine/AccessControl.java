@@ -25,7 +25,8 @@ final class AccessControl {
     }
 
     /**
-     * Authorizes a command and returns it without its caller wrapper.
+     * Checks the caller's permissions for a command, and returns the command unwrapped from
+     * {@link Command.Authenticated}.
      *
      * @throws AuthException if the caller lacks a required permission
      */

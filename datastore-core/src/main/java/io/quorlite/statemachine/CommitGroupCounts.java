@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which SQL databases exist and how many commit groups each has in the log, which is the count that its own file
- * must reach. It does not apply the commit groups. Used only by the apply thread.
+ * The key-value state machine's bookkeeping of the SQL databases: which ones exist, and how many commit groups (batches
+ * of SQL transactions) the log has delivered for each. A database file that has applied fewer is incomplete. This class
+ * does not apply the commit groups. Used only by the apply thread.
  */
 final class CommitGroupCounts {
     private final SystemStore store;
@@ -22,10 +23,10 @@ final class CommitGroupCounts {
     private long changes;
 
     /**
-     * Loads the databases and their counts.
+     * Loads the SQL databases and their commit group counts from the system records.
      *
-     * @param records the stored system records; the count records are removed from this table, because they change too
-     *     often to be published
+     * @param records the in-memory system records; this constructor removes the count records from them, because those
+     *     change with every SQL commit and no other reader needs them
      */
     CommitGroupCounts(SystemStore store, SystemTable records, StateHash hash) {
         this.store = store;

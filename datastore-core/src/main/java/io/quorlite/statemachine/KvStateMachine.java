@@ -96,12 +96,19 @@ public final class KvStateMachine {
         }
     }
 
-    /** Applies a command from a log entry of {@code term}. A command that is bound to another term has no effect. */
+    /**
+     * Applies a command from a log entry of the Raft term {@code term}. A {@link Command.InTerm} command for another
+     * term has no effect.
+     */
     public Outcome apply(Command command, long term) {
         return apply(command, term, ResultMemory.unlimited());
     }
 
-    /** Applies a command of an entry of {@code term}. The budget limits the rows in the outcome, and has no effect on the state. */
+    /**
+     * Applies a command from a log entry of the Raft term {@code term}.
+     *
+     * @param budget limits the memory of the key-value pairs in the returned outcome; it never affects the state
+     */
     public Outcome apply(Command command, long term, ResultMemory.Budget budget) {
         if (command instanceof Command.InTerm bound) {
             return bound.term() == term ? applyLeaderCommand(bound.command(), budget) : new Outcome.WrongTerm();
@@ -109,7 +116,10 @@ public final class KvStateMachine {
         return apply(command, budget);
     }
 
-    /** Applies a command that the leader issued itself. It has no caller, so it is not authorized. */
+    /**
+     * Applies a command that the leader issued itself, such as the revocation of an expired lease. It has no calling
+     * client, so permissions are not checked.
+     */
     private Outcome applyLeaderCommand(Command command, ResultMemory.Budget budget) {
         try {
             return dispatch(command, budget);
@@ -118,14 +128,15 @@ public final class KvStateMachine {
         }
     }
 
-    /** Returns the published users and roles. Any thread may call it. */
+    /** Returns the users and roles as of the last {@link #publishAuth} call. Any thread may call it. */
     public AuthState auth() {
         return access.published();
     }
 
     /**
-     * Publishes changes to users and roles, and returns whether there were any. Call it after the batch is committed
-     * and before its keys become visible, so that a client cannot read data written after its permission was revoked.
+     * Makes applied changes to users and roles visible through {@link #auth}, and returns whether there were any. Call
+     * it after a batch of log entries is committed to the store and before its key changes become visible, so that a
+     * client cannot read data written after its permission was revoked.
      */
     public boolean publishAuth() {
         return access.publish();
@@ -136,12 +147,18 @@ public final class KvStateMachine {
         return leases;
     }
 
-    /** Returns the system records. The caller must publish them after the applied batch is committed. */
+    /**
+     * Returns the table of system records (cluster metadata). Changes become visible to other threads only when the
+     * caller invokes {@link SystemTable#publish}, after committing them to the store.
+     */
     public SystemTable records() {
         return records;
     }
 
-    /** Returns the state of the backup that is being staged, or null if there is none. Any thread may call it. */
+    /**
+     * Returns the progress of the backup upload of an online restore, or null if no restore is in progress. Any thread
+     * may call it.
+     */
     public @Nullable Staging staging() {
         return restore.staging();
     }

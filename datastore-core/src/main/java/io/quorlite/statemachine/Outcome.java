@@ -10,7 +10,10 @@ import io.quorlite.mvcc.MvccException;
 import io.quorlite.mvcc.TxnResult;
 import java.util.List;
 
-/** The effect of a command. All replicas have the same outcome, except that only the proposer's has rows in its results. */
+/**
+ * The result of applying a command to the state machine. It is the same on all members, except that key-value pairs in
+ * read results are collected only on the member whose client is waiting.
+ */
 public sealed interface Outcome
         permits Outcome.Written,
                 Outcome.ResultDropped,
@@ -35,7 +38,10 @@ public sealed interface Outcome
     /** A transaction was applied, whichever branch it took. */
     record Written(TxnResult result, @Override List<KeyEvent> events) implements Outcome {}
 
-    /** A transaction was applied, but its result did not fit in the proposer's memory. Replaces {@link Written} for the waiting client. */
+    /**
+     * The outcome of a transaction that was applied, but whose result exceeded the memory limit of the member that
+     * received the request. The waiting client gets this instead of {@link Written}.
+     */
     record ResultDropped(long revision, boolean succeeded) implements Outcome {}
 
     record LeaseGranted(Lease lease) implements Outcome {}
@@ -70,14 +76,16 @@ public sealed interface Outcome
     record SystemWritten(boolean applied) implements Outcome {}
 
     /**
-     * A restore step was processed.
+     * The outcome of a {@code RestoreStep} that begins, continues or aborts the backup upload of an online restore, or
+     * of any restore step that was ignored.
      *
      * @param taken whether the step was valid at this point of the restore; if not, nothing was changed
      */
     record Staged(boolean taken) implements Outcome {}
 
     /**
-     * The staged backup replaces all keys and leases at the end of this log entry.
+     * The outcome of the last step of an online restore: the uploaded backup will replace all keys and leases after the
+     * remaining commands of this log entry.
      *
      * @param revision the store's revision after the restore
      */
@@ -91,17 +99,23 @@ public sealed interface Outcome
     record LoggedIn(Caller.User user, Bytes token) implements Outcome {}
 
     /**
-     * A commit group of an SQL database was ordered in the log. That database applies it separately and determines its
-     * effect.
+     * The outcome of a commit group (a batch of SQL transactions), which the key-value state machine only counts. Its
+     * SQL database applies it separately, and only then is its effect known.
      */
     record CommitGroupOrdered(CommitGroup round) implements Outcome {}
 
-    /** The caller was not authorized; nothing was changed. */
+    /** The outcome of a command whose caller was not authorized; nothing was changed. */
     record Denied(AuthException reason) implements Outcome {}
 
-    /** The command was bound to another term; nothing was changed. */
+    /**
+     * The outcome of an {@code InTerm} command whose log entry has a different Raft term than the command requires;
+     * nothing was changed.
+     */
     record WrongTerm() implements Outcome {}
 
-    /** The command was rejected; nothing was changed. */
+    /**
+     * The outcome of a command that the key-value store rejected, for example because a lease does not exist; nothing
+     * was changed.
+     */
     record Refused(MvccException reason) implements Outcome {}
 }

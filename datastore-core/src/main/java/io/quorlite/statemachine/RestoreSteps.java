@@ -5,11 +5,14 @@ import io.quorlite.mvcc.KeySpace;
 import io.quorlite.mvcc.Revision;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the steps of a restore. A step that is out of order has no effect. Used only by the apply thread. */
+/**
+ * Applies the {@link RestoreStep} commands of an online restore, which upload a backup through the Raft log and then
+ * switch to it. A step that is out of order has no effect. Used only by the apply thread.
+ */
 final class RestoreSteps {
     /**
-     * The minimum gap between the current and the restored revision. Later commands in the log entry of the load step
-     * still write to the old data.
+     * The minimum amount by which the revision after an online restore must exceed the current revision. The margin is
+     * needed because commands that follow the restore's last step in the same log entry still raise the old revision.
      */
     private static final long REVISIONS_LEFT_MIN = 1 << 20;
 
@@ -32,7 +35,8 @@ final class RestoreSteps {
     Outcome apply(RestoreStep step) {
         Staging before = staging;
         if (before != null && before.isMarkedForLoading()) {
-            return new Outcome.Staged(false); // the load step came earlier in this same log entry
+            // the restore was already completed by an earlier command of this log entry
+            return new Outcome.Staged(false);
         }
         if (step instanceof RestoreStep.Begin begin) {
             return begin(begin);

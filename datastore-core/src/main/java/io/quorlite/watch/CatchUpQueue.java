@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules catch-up reads for lagging watches, round-robin among streams and among the watches of a stream. A stream
- * whose sink is not ready leaves the queue, and {@link #offer} puts it back when it is ready. The queue holds no
- * events. Guarded by the hub's lock.
+ * whose {@link WatchSink} cannot accept events leaves the queue, and {@link #offer} puts it back when it can. The queue
+ * holds no events. Guarded by the lock of {@link WatchHub}.
  *
  * <p>Invariant: if a stream has a watch that is waiting to catch up, one of the following holds.
  *
  * <ul>
  *   <li>The stream is in {@link #streams}.
- *   <li>A catch-up round for the stream is in flight and will offer it again when it finishes, so a stream never starts
- *       two rounds at once.
+ *   <li>A {@link CatchUpRound} for the stream is in flight and will offer it again when it finishes, so a stream never
+ *       starts two rounds at once.
  *   <li>Its sink was not ready at the last check, and the sink's owner will call {@link WatchStream#sinkReady}.
  * </ul>
  */
@@ -30,8 +30,8 @@ final class CatchUpQueue {
     }
 
     /**
-     * Appends {@code stream} to the queue, if it is absent, has a waiting watch and is ready. Removes a stream that has
-     * no waiting watch, is closed or is not ready.
+     * Appends {@code stream} to the queue if it is open, has a watch that is waiting to catch up, and its client can
+     * accept more events. Otherwise removes it from the queue. A stream that is already queued keeps its place.
      */
     void offer(HubStream stream) {
         if (stream.hasWaiting() && !stream.isClosed() && stream.isReady()) {
@@ -50,9 +50,10 @@ final class CatchUpQueue {
     }
 
     /**
-     * Returns the next catch-up round, or null if no watch is waiting. The first waiting watch of the first stream
-     * determines where the batch starts. Other watches join if their next revision is within the span of one batch:
-     * first those of the same stream, then those of the following streams.
+     * Selects the lagging watches that will share the next read of the history, or returns null if no watch is waiting.
+     * The first waiting watch of the first stream determines the revision at which the read starts. Other watches join
+     * if the next revision that they need is close enough after it: first those of the same stream, then those of the
+     * following streams.
      */
     @Nullable CatchUpRound next(long revision) {
         if (streams.isEmpty()) {
@@ -85,8 +86,11 @@ final class CatchUpQueue {
     }
 
     /**
-     * Examines up to {@code looks} waiting watches of {@code stream} and chooses those whose next revision is between
-     * {@code from} and {@code to}. Returns how many more may be examined.
+     * Adds to {@code chosen} the lagging watches of {@code stream} whose next needed revision is between {@code from}
+     * and {@code to}.
+     *
+     * @param looks the maximum number of watches to examine
+     * @return how much of that maximum is left
      */
     private static int choose(HubStream stream, long from, long to, int looks, List<Watcher> chosen) {
         int left = looks;

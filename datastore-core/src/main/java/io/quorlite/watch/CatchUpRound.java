@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One bounded read of the history, shared by watchers whose next revisions are close together. It is created and
- * finished under the hub's lock, but reads without the lock. Meanwhile its watchers are {@link Watcher.State#READING},
- * so their next revisions do not change. Cancellations are checked when the round finishes.
+ * One bounded read of past events, shared by lagging watches that need nearby revisions. It is created and finished
+ * under the lock of {@link WatchHub}, but reads without the lock. Meanwhile its watchers are
+ * {@link Watcher.State#READING}, so their next revisions do not change. Watches that are cancelled meanwhile are
+ * skipped when the round finishes.
  *
  * @param watchers in queue order
- * @param through the hub's revision when the round was created, which is the last revision that it may read
+ * @param through the last revision that the round may read: the newest published revision when it was created
  */
 record CatchUpRound(List<Watcher> watchers, long through) {
     /**
-     * The result of a catch-up round.
+     * The result of one read of past events for lagging watches.
      *
      * @param events the events for each watcher that has any
      * @param through the last main revision covered
      * @param compactRevision the compacted revision after the read; events below it may be incomplete
-     * @param previousExceeded whether events of revision {@code through} lack previous versions, which exceeded their
-     *     limit
+     * @param previousExceeded whether some events of revision {@code through} lack their {@code prevKv}, because the
+     *     previous values exceeded the memory limit
      */
     record Outcome(
             Map<Watcher, List<WatchEvent>> events, long through, long compactRevision, boolean previousExceeded) {}
@@ -57,8 +58,9 @@ record CatchUpRound(List<Watcher> watchers, long through) {
     }
 
     /**
-     * Matches events to watchers, one main revision at a time. It stops when the loaded previous versions reach the
-     * batch's byte limit, because small puts and deletions may have replaced large values.
+     * Matches a batch of past events to watchers, one main revision at a time, and loads {@code prevKv} for the
+     * watchers that want it. Stops early when those previous values reach the batch's byte limit, because a small put
+     * or delete may have replaced a large value.
      *
      * @return the last main revision covered
      */

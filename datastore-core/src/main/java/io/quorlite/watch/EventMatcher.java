@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Matches events to the watcher groups that want them. Stateless. */
+/** Matches key events to the {@link WatcherGroup}s whose key range and filters accept them. Stateless. */
 final class EventMatcher {
     private EventMatcher() {}
 

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client stream with its watch ids, its watches and its queue of lagging watches. The {@link WatchStream} methods
- * delegate to the hub, which takes its lock. Only the hub calls the other methods, with the lock held.
+ * The state of one client's watch stream: its watch ids, its watches and its queue of lagging watches. The
+ * {@link WatchStream} methods delegate to the {@link WatchHub}, which dispatches events to all streams and takes its
+ * lock. Only {@code WatchHub} calls the other methods, with that lock held.
  */
 final class HubStream implements WatchStream {
     private final WatchHub hub;
@@ -26,7 +27,7 @@ final class HubStream implements WatchStream {
      */
     private final Set<Long> compacted = new HashSet<>();
 
-    /** The watches in state LAGGING or READING, in catch-up order. */
+    /** The watches that need past events (state LAGGING or READING), in the order in which they will be served. */
     private final Set<Watcher> lagging = new LinkedHashSet<>();
 
     private int reading;
@@ -34,7 +35,10 @@ final class HubStream implements WatchStream {
     private long nextId;
     private boolean closed;
 
-    /** The exception that the sink threw, if any. A broken sink receives nothing more except the {@link #fail} call. */
+    /**
+     * The exception that this stream's {@link WatchSink} threw, or null. After such an exception, the sink receives
+     * nothing more except the {@link #fail} call.
+     */
     private @Nullable Throwable broken;
 
     HubStream(WatchHub hub, WatchSink sink, WatchRights rights) {
@@ -72,7 +76,10 @@ final class HubStream implements WatchStream {
         return rights;
     }
 
-    /** Returns the requested id or, if that is 0, the next free id counting up from 0, as etcd does. */
+    /**
+     * Chooses the id of a new watch: the client's {@code wanted} id or, if that is 0, the next free id counting up from
+     * 0, as etcd does.
+     */
     long takeId(long wanted) {
         if (wanted != 0) {
             return wanted;
@@ -116,7 +123,10 @@ final class HubStream implements WatchStream {
         return compacted.remove(id);
     }
 
-    /** Changes the state of {@code watcher} and updates the counters and the lagging queue. */
+    /**
+     * Changes the state of {@code watcher}, and updates this stream's per-state counts and its queue of lagging
+     * watches.
+     */
     void move(Watcher watcher, Watcher.State to) {
         Watcher.State from = watcher.state;
         live += count(to, Watcher.State.LIVE) - count(from, Watcher.State.LIVE);
@@ -133,7 +143,9 @@ final class HubStream implements WatchStream {
         return state == counted ? 1 : 0;
     }
 
-    /** Moves a lagging {@code watcher} to the end of the queue. */
+    /**
+     * Moves {@code watcher} to the end of this stream's queue of lagging watches, so that the others catch up first.
+     */
     void moveToBack(Watcher watcher) {
         lagging.remove(watcher);
         lagging.add(watcher);
@@ -148,7 +160,9 @@ final class HubStream implements WatchStream {
         return lagging.size() > reading;
     }
 
-    /** Returns whether the stream has at least one watch and all its watches are live. */
+    /**
+     * Returns whether the stream has at least one watch, and all its watches are up to date with the current revision.
+     */
     boolean isAllLive() {
         return live > 0 && live == watchers.size();
     }

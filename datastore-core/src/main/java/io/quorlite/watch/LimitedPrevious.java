@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the previous versions for the events of one revision, up to a limit. One small request can delete more data than the heap holds.
- * Not thread-safe.
+ * Loads the previous key-value pairs ({@code prevKv}) for the watch events of one revision, up to a memory limit. The
+ * limit is needed because one small range deletion can remove more data than fits in the heap. Not thread-safe.
  */
 final class LimitedPrevious implements PreviousVersions {
     private final PreviousVersions source;
@@ -32,7 +32,7 @@ final class LimitedPrevious implements PreviousVersions {
         return before;
     }
 
-    /** Returns whether a previous version was left out. */
+    /** Returns whether an event's previous key-value pair was not loaded because the memory limit was reached. */
     boolean isExceeded() {
         return exceeded;
     }

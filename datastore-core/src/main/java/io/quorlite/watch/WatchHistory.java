@@ -4,13 +4,13 @@ import io.quorlite.mvcc.Bytes;
 import java.util.function.Predicate;
 
 /**
- * The interface through which lagging watchers read past events; the datastore implements it on the database.
- * Thread-safe. Methods are called on the hub's executor and may block, except for {@link #compactRevision}, which is
- * also called under the hub's lock.
+ * The interface through which lagging watches read past events; the datastore implements it on the database.
+ * Thread-safe. {@link WatchHub}, which dispatches events to watches, calls these methods on its executor, where they
+ * may block. Only {@link #compactRevision} must not block, because it is also called under a lock.
  *
- * <p>The hub relies on two guarantees. A revision is in the history before it is passed to {@link WatchHub#publish},
- * and {@link #compactRevision} rises before a compaction deletes any row. A read is therefore complete if its start
- * revision is not below the compacted revision <em>after</em> the read.
+ * <p>{@code WatchHub} relies on two guarantees. A revision is in the history before it is passed to
+ * {@link WatchHub#publish}, and {@link #compactRevision} rises before a compaction deletes any row. A read is therefore
+ * complete if its start revision is not below the compacted revision <em>after</em> the read.
  */
 public interface WatchHistory extends PreviousVersions {
     /**

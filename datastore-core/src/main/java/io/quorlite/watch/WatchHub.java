@@ -44,7 +44,7 @@ public final class WatchHub {
     private final WatchTable table; // guarded by lock
 
     /**
-     * Creates a hub without streams.
+     * Creates a watch dispatcher without streams.
      *
      * @param revision the store's current main revision; publishing starts with the next one
      */
@@ -83,9 +83,9 @@ public final class WatchHub {
     }
 
     /**
-     * Advances the hub after a snapshot at {@code revision} was installed. Live watches catch up on the skipped
-     * revisions from the history. The history must already be readable up to {@code revision}, and reads that began
-     * earlier must either succeed or wait.
+     * Jumps ahead to {@code revision} after a snapshot was installed. Watches that were up to date then read the
+     * skipped revisions from the history. The history must already be readable up to {@code revision}, and history
+     * reads that began before the snapshot must either succeed or wait.
      */
     public void reset(long revision) {
         change(watches -> watches.reset(revision));
@@ -112,7 +112,11 @@ public final class WatchHub {
         change(watches -> watches.fail(cause));
     }
 
-    /** Accepts streams again after {@link #fail}, for a replaced store at {@code revision}. */
+    /**
+     * Accepts watch streams again after {@link #fail}, once the store has been replaced, for example by a restore.
+     *
+     * @param revision the new store's current revision
+     */
     public void revive(long revision) {
         change(watches -> watches.revive(revision));
     }
@@ -122,7 +126,7 @@ public final class WatchHub {
         change(watches -> watches.close(reason));
     }
 
-    /** Returns the last main revision whose events were queued. */
+    /** Returns the last main revision that was published to the watches. */
     public long revision() {
         lock.lock();
         try {
@@ -141,7 +145,10 @@ public final class WatchHub {
         }
     }
 
-    /** Changes the table under the lock, and then starts any catch-up rounds that have become due. */
+    /**
+     * Applies {@code change} to the {@link WatchTable} under the lock, and then starts any reads of past events that
+     * lagging watches now need.
+     */
     void change(Consumer<WatchTable> change) {
         int rounds;
         lock.lock();
@@ -161,7 +168,10 @@ public final class WatchHub {
         }
     }
 
-    /** Records that a stream's sink threw. Called by the stream with the lock held. */
+    /**
+     * Records that the {@link WatchSink} of {@code stream} threw an exception, so that the stream is failed at the end
+     * of the current operation. Called with the lock held.
+     */
     void noteBroken(HubStream stream, Throwable cause) {
         table.noteBroken(stream, cause);
     }

@@ -1,17 +1,18 @@
 package io.quorlite.watch;
 
 /**
- * The limits of a {@link WatchHub}.
+ * The limits on watches and on their catch-up reads, in which lagging watches read a batch of past events from the
+ * history.
  *
  * @param watchesPerStreamMax the maximum number of watches on one stream; more are rejected
  * @param watchesPerNodeMax the maximum number of watches on all streams; more are rejected
  * @param catchUpRevisionsMax the maximum number of main revisions in one catch-up batch
- * @param catchUpBytesMax the limit for key and value bytes in one batch, and separately for previous versions; a single
- *     main revision may exceed it
+ * @param catchUpBytesMax the limit for key and value bytes in one batch, and separately for the events' {@code prevKv};
+ *     a single main revision may exceed it
  * @param catchUpWatchersMax the maximum number of watches that share one batch
  * @param catchUpRoundsMax the maximum number of batches read concurrently, and thus of tasks on the executor
- * @param previousBytesMax the limit for bytes of previous versions in one revision; a watch that needs more ends as
- *     compacted
+ * @param previousBytesMax the limit for the bytes of {@code prevKv} in one revision; a watch that needs more is ended
+ *     as if that revision were compacted
  */
 public record WatchLimits(
         int watchesPerStreamMax,
@@ -31,8 +32,9 @@ public record WatchLimits(
     public static final WatchLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
 
     /**
-     * Returns the default limits for a heap size. A batch has etcd's limits of 1,000 revisions and 512 watches, and
-     * slightly more bytes than the largest request. Watches and previous versions may each use an eighth of the heap.
+     * Returns the default limits for a maximum heap of {@code heapBytes}. As in etcd, one catch-up read covers at most
+     * 1,000 revisions and 512 watches; its 2 MiB are slightly more than the largest request. All watches together may
+     * use an eighth of the heap, and so may the {@code prevKv} values of one revision.
      */
     static WatchLimits ofHeap(long heapBytes) {
         long watches = Math.min(WATCHES_PER_NODE_MAX, Math.max(1, heapBytes / 8 / WATCH_BYTES));
@@ -48,7 +50,10 @@ public record WatchLimits(
         requirePositive("catchUpRoundsMax", catchUpRoundsMax);
     }
 
-    /** Creates limits that do not restrict previous versions. */
+    /**
+     * Creates limits with an unlimited {@code previousBytesMax}, the memory for the {@code prevKv} values of one
+     * revision.
+     */
     public WatchLimits(
             int watchesPerStreamMax,
             int watchesPerNodeMax,

@@ -11,7 +11,7 @@ public sealed interface WatchMessage {
     /** The watch id of a message that applies to all watches of the stream, or to a watch that was never created. */
     long NO_WATCH = -1;
 
-    /** The watch was created; its events follow. */
+    /** The message that confirms the creation of a watch. It precedes all events of that watch. */
     record Created(long watchId, long revision) implements WatchMessage {}
 
     /**
@@ -30,13 +30,16 @@ public sealed interface WatchMessage {
     /** A progress notification: all events up to and including {@code revision} have already been sent. */
     record Progress(long watchId, long revision) implements WatchMessage {}
 
-    /** The watch was cancelled at the client's request. */
+    /** The message that confirms that a watch was cancelled at the client's request. */
     record Cancelled(long watchId, long revision) implements WatchMessage {}
 
-    /** The watch has ended because the next revision that it needs was compacted. */
+    /** The message that ends a watch because the next revision that it needs has been compacted. */
     record Compacted(long watchId, long compactRevision) implements WatchMessage {}
 
-    /** The watch was not created. This corresponds to an etcd response that is both created and cancelled. */
+    /**
+     * The message that reports that a request to create a watch was rejected. It corresponds to an etcd response with
+     * both {@code created} and {@code canceled} set.
+     */
     record Rejected(Reason reason, long revision) implements WatchMessage {}
 
     /** Why a watch was rejected. */

@@ -4,8 +4,8 @@ import io.quorlite.mvcc.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes the watches of one stream against the client's current permissions. It is called under the hub's lock, so
- * it must not block or call back into the hub.
+ * Authorizes the watches of one stream against the client's current permissions. {@link WatchHub} calls it while
+ * holding its lock, so implementations must not block or call {@code WatchHub}.
  */
 public interface WatchRights {
     /** Allows every watch and never ends the stream. */

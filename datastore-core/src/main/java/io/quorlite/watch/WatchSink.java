@@ -1,8 +1,8 @@
 package io.quorlite.watch;
 
 /**
- * Receives the messages of one watch stream, in order. The hub may call it from any thread, but never concurrently.
- * Implementations must queue messages instead of blocking.
+ * Receives the messages of one watch stream, in order. Its methods may be called from any thread, but never
+ * concurrently. Implementations must queue messages instead of blocking.
  */
 public interface WatchSink {
     /**
@@ -15,8 +15,8 @@ public interface WatchSink {
     void deliver(WatchMessage message);
 
     /**
-     * Called, in message order, if a watch is rejected or ended because the client lacks read permission on some of its
-     * keys. Only streams that were opened on behalf of a caller receive it.
+     * Called, in order with the stream's other messages, if a watch is rejected or ended because the client lacks read
+     * permission on some of its keys. Never called for a stream that was opened without permission checks.
      *
      * @param watchId {@link WatchMessage#NO_WATCH} if the watch was never created
      * @param revision the store's main revision at that point

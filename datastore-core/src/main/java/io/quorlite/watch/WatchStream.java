@@ -2,7 +2,10 @@ package io.quorlite.watch;
 
 /** The watches of one client stream, which share one message order and one id space. Thread-safe; no method blocks. */
 public interface WatchStream extends AutoCloseable {
-    /** Creates a watch. The sink receives {@link WatchMessage.Created} or {@link WatchMessage.Rejected}. */
+    /**
+     * Creates a watch. The stream's {@link WatchSink} receives {@link WatchMessage.Created} or
+     * {@link WatchMessage.Rejected}.
+     */
     void create(WatchRequest request);
 
     /** Cancels a watch. An unknown id is ignored. */
@@ -14,10 +17,13 @@ public interface WatchStream extends AutoCloseable {
      */
     void requestProgress();
 
-    /** Signals that the sink is ready again after {@link WatchSink#isReady} returned false. */
+    /**
+     * Signals that the stream's {@link WatchSink} can accept events again, after {@link WatchSink#isReady} returned
+     * false.
+     */
     void sinkReady();
 
-    /** Ends all watches without notifying the sink. */
+    /** Ends all watches of this stream, without sending any message to its {@link WatchSink}. */
     @Override
     void close();
 }

@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of all streams and watches of a node. It decides which watch receives which events, and when a watch starts
- * lagging or becomes live. It has no threads or locks and does not read the history. {@link WatchHub} calls each method
- * under its lock, and each method restores all invariants before it returns, so {@link WatchSink#deliver} calls follow
- * the order of the method calls.
+ * The state of all watch streams and watches of a node. It decides which watch receives which events, and when a watch
+ * starts lagging or is up to date (live) again. It has no threads or locks and does not read the history.
+ * {@link WatchHub} calls each method under its lock, and each method restores all invariants before it returns, so
+ * {@link WatchSink#deliver} calls follow the order of the method calls.
  *
  * <p>Invariant: a live watch has been sent all its events up to {@link #revision}. A future watch starts after that
  * revision. A lagging watch has been sent all its events below its next revision, which is at most {@link #revision}.
@@ -35,7 +35,10 @@ final class WatchTable {
     private final Map<HubStream, Throwable> broken = new LinkedHashMap<>();
     private long revision;
 
-    /** Ends newly opened streams after the hub has failed or closed; null while the hub is running. */
+    /**
+     * The action that immediately ends each newly opened stream after {@link #fail} or {@link #close}; null while
+     * streams are accepted.
+     */
     private @Nullable Consumer<HubStream> end;
 
     /** The number of catch-up rounds that were submitted to the executor and have not finished. */
@@ -95,7 +98,10 @@ final class WatchTable {
         }
     }
 
-    /** Makes the future watches live that start at or before {@code mainRevision}. */
+    /**
+     * Activates the watches that were created with a future start revision, if that revision is at or before
+     * {@code mainRevision}.
+     */
     private void startDue(long mainRevision) {
         while (!future.isEmpty() && future.firstKey() <= mainRevision) {
             for (Watcher watcher : future.pollFirstEntry().getValue()) {
@@ -269,7 +275,10 @@ final class WatchTable {
         dropBroken();
     }
 
-    /** Returns how many more catch-up rounds to submit to the executor, and counts them as running. */
+    /**
+     * Returns how many more {@link CatchUpRound}s (reads of past events for lagging watches) the caller should submit
+     * to the executor, and counts them as running.
+     */
     int takeRounds() {
         int more = Math.min(limits.catchUpRoundsMax() - rounds, queue.size());
         rounds += Math.max(more, 0);
@@ -277,8 +286,8 @@ final class WatchTable {
     }
 
     /**
-     * Returns the work for a submitted catch-up round. If none is left, it returns null and counts the round as
-     * finished.
+     * Selects the lagging watches for a catch-up task that has just started on the executor. If no watch is waiting any
+     * more, returns null and counts that task as finished.
      */
     @Nullable CatchUpRound nextRound() {
         CatchUpRound round = queue.next(revision);
@@ -314,7 +323,8 @@ final class WatchTable {
             return;
         }
         if (!events.isEmpty() && !send(watcher, revision, events)) {
-            return; // keeps its queue position; the events are dropped and read again later
+            // the client cannot accept events: drop them, and read them again later from the same place in the queue
+            return;
         }
         watcher.next = Math.max(watcher.next, outcome.through() + 1);
         if (watcher.next > revision) {
@@ -374,7 +384,7 @@ final class WatchTable {
             }
             watcher.sentEventsSinceTick = false;
         }
-        streams.forEach(queue::offer); // recovers if a sink's owner failed to call sinkReady
+        streams.forEach(queue::offer); // a safety net that resumes lagging watches if a sink never calls sinkReady()
         dropBroken();
     }
 
@@ -389,7 +399,8 @@ final class WatchTable {
     }
 
     /**
-     * Accepts new streams again after {@link #fail} has ended all earlier ones. The new revision may have any value.
+     * Accepts new streams again after {@link #fail} has ended all earlier ones. {@code newRevision} may be lower or
+     * higher than before, since no watch is left.
      */
     void revive(long newRevision) {
         revision = newRevision;
@@ -404,14 +415,17 @@ final class WatchTable {
         }
     }
 
-    /** Marks a stream whose sink threw. It is dropped later, when its watches are no longer being iterated over. */
+    /**
+     * Marks a stream whose {@link WatchSink} threw an exception. {@link #dropBroken} removes the stream later, because
+     * the caller may be iterating over its watches.
+     */
     void noteBroken(HubStream stream, Throwable cause) {
         broken.put(stream, cause);
     }
 
     /**
-     * Fails only the streams whose sinks threw, so that a broken sink affects neither the apply thread nor other
-     * streams.
+     * Fails and removes the streams whose {@link WatchSink} threw an exception. Other streams and the apply thread are
+     * not affected.
      */
     private void dropBroken() {
         if (!broken.isEmpty()) {

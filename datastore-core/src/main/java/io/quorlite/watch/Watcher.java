@@ -1,21 +1,24 @@
 package io.quorlite.watch;
 
 /**
- * One watch. Guarded by the hub's lock, except that in state {@link State#READING} its catch-up round may read
- * {@link #next} without the lock.
+ * The state of one watch. Guarded by the lock of {@link WatchHub}, except that in state {@link State#READING} the
+ * {@link CatchUpRound} that reads its past events may read {@link #next} without the lock.
  */
 final class Watcher {
-    /** The state of a watch, which determines the one structure of {@link WatchTable} that holds it. */
+    /**
+     * Whether a watch is up to date, lagging, not yet started or ended. The state determines which collection of
+     * {@link WatchTable} holds the watch.
+     */
     enum State {
-        /** Has received every event up to the hub's revision. Held in the live index. */
+        /** The watch is up to date, and receives new events as they are published. */
         LIVE,
-        /** Starts after the hub's revision. Held in the map of future watches. */
+        /** The watch's start revision is still in the future. */
         FUTURE,
-        /** Needs events from the history. Held in its stream's queue. */
+        /** The watch needs past events, and is waiting in its stream's queue for a read of the history. */
         LAGGING,
-        /** Lagging, with a catch-up read in flight. */
+        /** The watch needs past events, and a read of the history for it is in flight. */
         READING,
-        /** Cancelled, closed or compacted; in no structure. */
+        /** The watch was cancelled, its stream was closed, or the revision that it needed was compacted. */
         ENDED
     }
 
@@ -31,7 +34,10 @@ final class Watcher {
 
     State state = State.ENDED;
 
-    /** Whether events were sent since the last progress tick, in which case the next notification is skipped. */
+    /**
+     * Whether this watch has received events since the last periodic progress notification was due. If so, the next one
+     * is skipped.
+     */
     boolean sentEventsSinceTick;
 
     Watcher(HubStream stream, long id, WatchRequest request, long next) {
