@@ -26,7 +26,8 @@ final class MetaTable {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT " + COLUMNS + " FROM meta WHERE id = 1")) {
             if (!row.next()) {
-                throw new CorruptDatabaseException("the meta row is missing");
+                throw new CorruptDatabaseException(
+                        "the key-value database's metadata row (applied index and revisions) is missing");
             }
             PositionRow meta = new PositionRow(
                     row.getLong(1),
@@ -39,7 +40,8 @@ final class MetaTable {
                     row.getLong(8),
                     row.getLong(9));
             if (row.getLong(10) != checksum(new Checksum(), meta)) {
-                throw new CorruptDatabaseException("the meta row fails its checksum");
+                throw new CorruptDatabaseException(
+                        "the key-value database's metadata row (applied index and revisions) fails its checksum");
             }
             return meta;
         }

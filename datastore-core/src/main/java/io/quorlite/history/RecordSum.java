@@ -35,8 +35,9 @@ final class RecordSum {
     void verify(PositionRow meta) {
         if (records != meta.records() || sum != meta.recordSum()) {
             throw new CorruptDatabaseException(
-                    "the database does not match its meta row: found " + records + " records, expected "
-                            + meta.records() + (records == meta.records() ? " with different checksums" : ""));
+                    "the key-value database does not match the totals in its metadata: found " + records
+                            + " records, expected " + meta.records()
+                            + (records == meta.records() ? " with different checksums" : ""));
         }
     }
 }

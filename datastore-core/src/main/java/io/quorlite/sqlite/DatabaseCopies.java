@@ -325,7 +325,8 @@ public final class DatabaseCopies {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("PRAGMA quick_check(" + what + ")")) {
             if (!row.next() || !row.getString(1).equals("ok")) {
-                throw new CorruptDatabaseException("quick_check: " + row.getString(1));
+                throw new CorruptDatabaseException(
+                        "the database file is corrupt according to SQLite's quick_check: " + row.getString(1));
             }
         }
     }

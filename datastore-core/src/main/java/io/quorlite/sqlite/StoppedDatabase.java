@@ -77,7 +77,8 @@ public final class StoppedDatabase {
             throw failure[0];
         }
         if (done == null) {
-            throw new IOException("cannot copy the database " + file);
+            throw new IOException("cannot copy the database " + file
+                    + ": it is missing or about to be replaced, or a temporary hard link to it cannot be created");
         }
     }
 
