@@ -55,7 +55,7 @@ class EngineSimulationTest {
 
     @Hunt
     @Test
-    void preservesRaftSafetyWithRandomSeeds() throws Exception {
+    void preservesRaftSafetyWithFreshSeeds() throws Exception {
         SeedLoop.run("engines", MINUTES, seed -> {
             int members = seed % 2 == 0 ? 3 : 5;
             preservesRaftSafetyWithSeed(seed, members, seed % 3 == 0 ? 1 : members);

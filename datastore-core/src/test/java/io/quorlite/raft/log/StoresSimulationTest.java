@@ -38,7 +38,7 @@ class StoresSimulationTest {
 
     @Hunt
     @Test
-    void keepsAcknowledgedWritesWithRandomSeeds() throws Exception {
+    void keepsAcknowledgedWritesWithFreshSeeds() throws Exception {
         SeedLoop.run("stores", MINUTES, this::keepsAcknowledgedWritesWithSeed);
     }
 
