@@ -29,54 +29,75 @@ public final class CompareBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--etcd", description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
+    @Option(
+            names = "--etcd",
+            description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
     private @Nullable Path etcd;
 
     @Option(
             names = "--node-agent",
-            description = "Sets the node-agent launcher to measure, for example from an unpacked release archive" + " (default: this checkout's).")
+            description = "Sets the node-agent launcher to measure, for example from an unpacked release archive"
+                    + " (default: this checkout's).")
     private @Nullable Path nodeAgent;
 
-    @Option(names = "--nodes", defaultValue = "1", description = "Sets the number of nodes in each cluster (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nodes",
+            defaultValue = "1",
+            description = "Sets the number of nodes in each cluster (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--rows",
             split = ";",
             paramLabel = "WORDS",
-            description = "Runs only the benchmarks whose names contain one of these strings, for example 'put 1" + " KiB;list' (default: all).")
+            description = "Runs only the benchmarks whose names contain one of these strings, for example 'put 1"
+                    + " KiB;list' (default: all).")
     private List<String> rows = List.of("");
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--pairs",
+            defaultValue = "5",
+            description =
+                    "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "2",
+            description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--warm-up",
             defaultValue = "120",
-            description =
-                    "Limits the initial warm-up, in seconds. After half of this time, it ends as soon as the" + " CPU time per put stops falling (default: ${DEFAULT-VALUE}).")
+            description = "Limits the initial warm-up, in seconds. After half of this time, it ends as soon as the"
+                    + " CPU time per put stops falling (default: ${DEFAULT-VALUE}).")
     private double warmUpSeconds;
 
-    @Option(names = "--keys", defaultValue = "10000", description = "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--keys",
+            defaultValue = "10000",
+            description = "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}).")
     private int keys;
 
     @Option(
             names = "--minutes",
             defaultValue = "3",
-            description =
-                    "Sets how many minutes the light load of the 'ordinary day' benchmark runs before it is" + " measured (default: ${DEFAULT-VALUE}).")
+            description = "Sets how many minutes the light load of the 'ordinary day' benchmark runs before it is"
+                    + " measured (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(names = "--large", description = "Also measures throughput, startup time and memory with a million keys.")
     private boolean large;
 
-    @Option(names = "--dir", description = "Sets the directory for the servers' data (default: a new folder under target).")
+    @Option(
+            names = "--dir",
+            description = "Sets the directory for the servers' data (default: a new folder under target).")
     private @Nullable Path directory;
 
-    @Option(names = "--out", description = "Sets the directory for compare.json and compare.html (default: target/compare).")
+    @Option(
+            names = "--out",
+            description = "Sets the directory for compare.json and compare.html (default: target/compare).")
     private @Nullable Path out;
 
     private int groupsMade;

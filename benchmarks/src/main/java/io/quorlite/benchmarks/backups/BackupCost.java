@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup-cost",
         mixinStandardHelpOptions = true,
-        description = "Measures the time and memory of 'restore' and 'backup create', in both backup formats," + " for stores with the given numbers of 1 KiB keys.")
+        description = "Measures the time and memory of 'restore' and 'backup create', in both backup formats,"
+                + " for stores with the given numbers of 1 KiB keys.")
 public final class BackupCost implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
@@ -24,13 +25,18 @@ public final class BackupCost implements Callable<Integer> {
     @Option(names = "--work", required = true, hidden = true, description = "Sets the directory for data and logs.")
     private Path work = Path.of(".");
 
-    @Option(names = "--keys", split = ",", defaultValue = "100000,1000000", description = "Sets the numbers of keys to measure with (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--keys",
+            split = ",",
+            defaultValue = "100000,1000000",
+            description = "Sets the numbers of keys to measure with (default: ${DEFAULT-VALUE}).")
     private List<Integer> keys = List.of();
 
     @Option(
             names = "--address",
             defaultValue = "127.0.0.78",
-            description = "Sets the node's local IP address, on which its default ports must be free (default:" + " ${DEFAULT-VALUE}).")
+            description = "Sets the node's local IP address, on which its default ports must be free (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String address = "";
 
     public static void main(String[] arguments) {

@@ -31,19 +31,29 @@ public final class BackupUnderLoad implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--keys", defaultValue = "200000", description = "Sets the number of keys in the store (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--keys",
+            defaultValue = "200000",
+            description = "Sets the number of keys in the store (default: ${DEFAULT-VALUE}).")
     private int keys;
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of measured backups (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--pairs",
+            defaultValue = "5",
+            description = "Sets the number of measured backups (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--in-flight", defaultValue = "128", description = "Sets the number of concurrent puts (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--in-flight",
+            defaultValue = "128",
+            description = "Sets the number of concurrent puts (default: ${DEFAULT-VALUE}).")
     private int inFlight;
 
     @Option(
             names = "--seconds",
             defaultValue = "5",
-            description = "Sets the duration of the baseline measurement in seconds, half before and half after" + " each backup (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration of the baseline measurement in seconds, half before and half after"
+                    + " each backup (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     public static void main(String[] arguments) {

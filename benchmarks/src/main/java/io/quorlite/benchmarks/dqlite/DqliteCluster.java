@@ -74,7 +74,8 @@ public final class DqliteCluster implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
-        throw new IOException("dqlite elected no leader within " + START_SECONDS_MAX + " s; see the logs in " + directory);
+        throw new IOException(
+                "dqlite elected no leader within " + START_SECONDS_MAX + " s; see the logs in " + directory);
     }
 
     /** Connects to the leader and opens a database, as dqlite's own clients do. Followers do not serve queries. */

@@ -18,17 +18,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leader-kill",
         mixinStandardHelpOptions = true,
-        description = "Measures the time from kill -9 of the leader to the next acknowledged write, for" + " Quorlite and etcd.")
+        description = "Measures the time from kill -9 of the leader to the next acknowledged write, for"
+                + " Quorlite and etcd.")
 public final class LeaderKill implements Callable<Integer> {
     private static final int MEMBERS = 3;
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--etcd", description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
+    @Option(
+            names = "--etcd",
+            description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
     private @Nullable Path etcd;
 
-    @Option(names = "--kills", defaultValue = "9", description = "Sets how many times each system's leader is killed (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--kills",
+            defaultValue = "9",
+            description = "Sets how many times each system's leader is killed (default: ${DEFAULT-VALUE}).")
     private int kills;
 
     public static void main(String[] arguments) {

@@ -79,7 +79,8 @@ final class SteadyPuts implements AutoCloseable {
         while (acknowledged < goal) {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
-                throw new IllegalStateException("fewer than " + count + " writes were acknowledged within " + seconds + " s");
+                throw new IllegalStateException(
+                        "fewer than " + count + " writes were acknowledged within " + seconds + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }

@@ -74,7 +74,8 @@ public class EmbeddedLatencyBenchmark {
                 List.of(Op.Range.of(KeyRange.single(key))));
         TxnResult result = store.txn(txn, ReadLevel.LINEARIZABLE).join();
         if (!result.succeeded()) {
-            throw new IllegalStateException("the comparison of the mod revision failed, although the benchmark is the only writer");
+            throw new IllegalStateException(
+                    "the comparison of the mod revision failed, although the benchmark is the only writer");
         }
         revisions[number] = result.revision();
         return result;

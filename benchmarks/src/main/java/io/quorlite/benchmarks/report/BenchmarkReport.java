@@ -29,8 +29,8 @@ final class BenchmarkReport {
                 .append(STYLE)
                 .append("</style><h1>Quorlite and etcd, side by side</h1><p class=\"how\">")
                 .append(escape(circumstances.sentence()))
-                .append(
-                        "</p><p>Ratio of Quorlite's result to etcd's: the dot is the median over the repetitions," + " and the line is the range. Green is better than etcd.</p>");
+                .append("</p><p>Ratio of Quorlite's result to etcd's: the dot is the median over the repetitions,"
+                        + " and the line is the range. Green is better than etcd.</p>");
         plot(page, "Rate, time, memory", rows, true);
         plot(page, "Server CPU time per operation, row or event", rows, false);
         table(page, rows);

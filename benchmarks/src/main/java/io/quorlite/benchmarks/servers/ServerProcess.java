@@ -58,7 +58,8 @@ public final class ServerProcess implements AutoCloseable {
         try {
             Files.writeString(Path.of("/proc/" + pid() + "/clear_refs"), RESET_PEAK);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot reset a server's peak memory in /proc; if the server has exited, see its log", e);
+            throw new UncheckedIOException(
+                    "cannot reset a server's peak memory in /proc; if the server has exited, see its log", e);
         }
     }
 
@@ -107,7 +108,8 @@ public final class ServerProcess implements AutoCloseable {
         try {
             return Files.readString(Path.of("/proc/" + pid() + "/" + file));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read a server's statistics from /proc; if the server has exited, see its log", e);
+            throw new UncheckedIOException(
+                    "cannot read a server's statistics from /proc; if the server has exited, see its log", e);
         }
     }
 

@@ -28,11 +28,14 @@ import picocli.CommandLine.Option;
         name = "soak",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs three nodes under the steady traffic of a small Kubernetes cluster. Fails if" + " memory, file descriptors, threads, disk use or latency keep growing, or if any response" + " is wrong.",
+            "Runs three nodes under the steady traffic of a small Kubernetes cluster. Fails if"
+                    + " memory, file descriptors, threads, disk use or latency keep growing, or if any response"
+                    + " is wrong.",
             "",
             LeakDetector.RULE,
             "",
-            "Ctrl-C stops the nodes and evaluates the samples so far. The exit code is 0 if the run" + " passed, and 1 if it failed."
+            "Ctrl-C stops the nodes and evaluates the samples so far. The exit code is 0 if the run"
+                    + " passed, and 1 if it failed."
         })
 public final class Soak implements Callable<Integer> {
     private static final int HOURS_MAX = 1_000;
@@ -49,14 +52,17 @@ public final class Soak implements Callable<Integer> {
             description = "Sets the duration in hours, such as 8 or 0.1 (default: ${DEFAULT-VALUE}).")
     private double hours;
 
-    @Option(names = "--rate", defaultValue = "60", description = "Sets the number of requests per second (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rate",
+            defaultValue = "60",
+            description = "Sets the number of requests per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--leak",
             defaultValue = "NONE",
-            description =
-                    "Injects a resource leak into the second node, to verify that the test detects it:" + " ${COMPLETION-CANDIDATES}.")
+            description = "Injects a resource leak into the second node, to verify that the test detects it:"
+                    + " ${COMPLETION-CANDIDATES}.")
     private Leak leak = Leak.NONE;
 
     @Option(
@@ -65,10 +71,14 @@ public final class Soak implements Callable<Integer> {
             description = "Evaluates and plots the run that is saved in this soak.json, instead of starting a new run.")
     private @Nullable Path again;
 
-    @Option(names = "--dir", description = "Sets the directory for the nodes' data (default: a new folder under target).")
+    @Option(
+            names = "--dir",
+            description = "Sets the directory for the nodes' data (default: a new folder under target).")
     private @Nullable Path directory;
 
-    @Option(names = "--out", description = "Sets the directory for soak.json, soak.svg and the nodes' logs (default: target/soak).")
+    @Option(
+            names = "--out",
+            description = "Sets the directory for soak.json, soak.svg and the nodes' logs (default: target/soak).")
     private @Nullable Path out;
 
     public static void main(String[] arguments) {
@@ -147,7 +157,8 @@ public final class Soak implements Callable<Integer> {
         SoakJson.Facts facts = run.facts();
         System.out.printf(
                 Locale.ROOT,
-                "%n%s%n%,d requests succeeded, %,d failed or were dropped, %,d key changes checked on" + " every watch, %d restarts, %d backups verified%n",
+                "%n%s%n%,d requests succeeded, %,d failed or were dropped, %,d key changes checked on"
+                        + " every watch, %d restarts, %d backups verified%n",
                 VerdictTable.of(verdict, run.recording().nodes()),
                 facts.answered(),
                 facts.refused(),

@@ -28,38 +28,56 @@ public final class Sql implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
-    @Option(names = "--dqlite", description = "Sets the path of the dqlite server that .ci/install-dqlite builds. Without it, dqlite is" + " not measured.")
+    @Option(
+            names = "--dqlite",
+            description = "Sets the path of the dqlite server that .ci/install-dqlite builds. Without it, dqlite is"
+                    + " not measured.")
     private @Nullable Path dqlite;
 
-    @Option(names = "--no-dqlite", hidden = true, description = "Gives the reason why dqlite is not measured, for the report.")
+    @Option(
+            names = "--no-dqlite",
+            hidden = true,
+            description = "Gives the reason why dqlite is not measured, for the report.")
     private String noDqlite = "--dqlite was not given";
 
     @Option(
             names = "--rows",
             split = ";",
             paramLabel = "WORDS",
-            description = "Runs only the benchmarks whose names contain one of these strings, for example" + " 'insert;scan' (default: all).")
+            description = "Runs only the benchmarks whose names contain one of these strings, for example"
+                    + " 'insert;scan' (default: all).")
     private List<String> rows = List.of("");
 
-    @Option(names = "--pairs", defaultValue = "5", description = "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--pairs",
+            defaultValue = "5",
+            description =
+                    "Sets the number of repetitions of each benchmark on each system (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "2",
+            description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--warm-up",
             defaultValue = "60",
-            description = "Sets the duration of the warm-up writes to Quorlite, in seconds (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Sets the duration of the warm-up writes to Quorlite, in seconds (default: ${DEFAULT-VALUE}).")
     private double warmUpSeconds;
 
     @Option(
             names = "--update-seconds",
             defaultValue = "10",
-            description = "Sets the duration of the long UPDATE during which put latency is measured, in seconds" + " (default: ${DEFAULT-VALUE}).")
+            description = "Sets the duration of the long UPDATE during which put latency is measured, in seconds"
+                    + " (default: ${DEFAULT-VALUE}).")
     private double updateSeconds;
 
-    @Option(names = "--dir", description = "Sets the directory for the data of all systems (default: a new folder under target).")
+    @Option(
+            names = "--dir",
+            description = "Sets the directory for the data of all systems (default: a new folder under target).")
     private @Nullable Path directory;
 
     @Option(names = "--out", description = "Sets the directory for sql.json (default: target/sql).")

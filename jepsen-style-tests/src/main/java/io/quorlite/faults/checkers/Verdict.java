@@ -21,7 +21,8 @@ public record Verdict(String checker, Kind kind, String summary, List<String> fi
     public Verdict {
         findings = List.copyOf(findings);
         if ((kind == Kind.INVALID) == findings.isEmpty()) {
-            throw new IllegalArgumentException("a verdict must have findings if and only if it is INVALID, but got " + kind + " with " + findings.size() + " findings");
+            throw new IllegalArgumentException("a verdict must have findings if and only if it is INVALID, but got "
+                    + kind + " with " + findings.size() + " findings");
         }
     }
 

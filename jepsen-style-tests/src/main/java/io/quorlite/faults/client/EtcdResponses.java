@@ -56,7 +56,8 @@ final class EtcdResponses {
             case RESPONSE_PUT -> put(part.getResponsePut());
             case RESPONSE_DELETE_RANGE -> delete(part.getResponseDeleteRange());
             case RESPONSE_TXN -> txn(part.getResponseTxn());
-            case RESPONSE_NOT_SET -> throw new IllegalArgumentException("a transaction's response contains an empty operation result");
+            case RESPONSE_NOT_SET ->
+                throw new IllegalArgumentException("a transaction's response contains an empty operation result");
         };
     }
 

@@ -192,7 +192,8 @@ public final class NodeClient implements AutoCloseable {
             return builder.sslContext(keys.context()).build();
         } catch (IOException | IllegalArgumentException e) {
             throw Status.UNAVAILABLE
-                    .withDescription("cannot load the client certificate of " + node + ", which is probably not a member at the moment")
+                    .withDescription("cannot load the client certificate of " + node
+                            + ", which is probably not a member at the moment")
                     .withCause(new ConnectException(e.getMessage())) // nothing was sent
                     .asRuntimeException();
         }

@@ -214,7 +214,8 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
      */
     public MembershipCommands joining() {
         if (joining == null) {
-            throw new IllegalStateException("cannot change the membership of a cluster that was started with --initial-cluster");
+            throw new IllegalStateException(
+                    "cannot change the membership of a cluster that was started with --initial-cluster");
         }
         return joining;
     }
@@ -248,7 +249,8 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     public LoopDisk disk(int node, String forWhat) {
         LoopDisk disk = disks.get(node);
         if (disk == null) {
-            throw new IllegalStateException("cannot simulate " + forWhat + ": the nodes do not have their own file systems");
+            throw new IllegalStateException(
+                    "cannot simulate " + forWhat + ": the nodes do not have their own file systems");
         }
         return disk;
     }

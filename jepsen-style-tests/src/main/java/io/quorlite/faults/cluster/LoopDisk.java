@@ -45,7 +45,9 @@ public final class LoopDisk implements AutoCloseable {
 
     public void powerOn() throws IOException, InterruptedException {
         Waiting.until(
-                mount + " to be unmounted", Duration.ofSeconds(10), () -> Commands.succeeds("umount", mount.toString()));
+                mount + " to be unmounted",
+                Duration.ofSeconds(10),
+                () -> Commands.succeeds("umount", mount.toString()));
         mount();
     }
 

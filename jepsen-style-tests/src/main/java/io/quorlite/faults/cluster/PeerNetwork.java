@@ -113,7 +113,8 @@ public final class PeerNetwork implements AutoCloseable {
             }
             Thread.sleep(10);
         }
-        throw new IOException("the proxy cannot identify member " + Long.toHexString(id) + ", because no peer has connected to it");
+        throw new IOException(
+                "the proxy cannot identify member " + Long.toHexString(id) + ", because no peer has connected to it");
     }
 
     private void forget(Socket socket) {

@@ -70,7 +70,9 @@ public final class WallClock {
         Process process = date.start();
         String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         process.waitFor();
-        return told.matches("1[0-9][0-9]") ? null : "the LD_PRELOAD library does not shift the wall clock; date printed: " + told;
+        return told.matches("1[0-9][0-9]")
+                ? null
+                : "the LD_PRELOAD library does not shift the wall clock; date printed: " + told;
     }
 
     /** Returns the environment variables that make a process use this clock. */

@@ -103,7 +103,10 @@ public final class History {
         }
 
         private void invoked(HistoryLine.Invoked line) {
-            check(!outstanding.containsKey(line.process()), line, "the process already has a call in flight, or continues after an unknown outcome");
+            check(
+                    !outstanding.containsKey(line.process()),
+                    line,
+                    "the process already has a call in flight, or continues after an unknown outcome");
             outstanding.put(line.process(), operations.size());
             operations.add(new Operation(
                     line.process(),

@@ -96,7 +96,8 @@ final class ApplyMutants {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean again(@Advice.This Object entry) {
             ((ProposalListener) entry)
-                    .refused(new ReplicationException(ReplicationException.Kind.NOT_LEADER, "error injected by a mutant"));
+                    .refused(new ReplicationException(
+                            ReplicationException.Kind.NOT_LEADER, "error injected by a mutant"));
             return true;
         }
     }
@@ -105,7 +106,8 @@ final class ApplyMutants {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean refuse(@Advice.This Object entry) {
             ((ProposalListener) entry)
-                    .refused(new ReplicationException(ReplicationException.Kind.OVERLOADED, "error injected by a mutant"));
+                    .refused(new ReplicationException(
+                            ReplicationException.Kind.OVERLOADED, "error injected by a mutant"));
             return true;
         }
     }

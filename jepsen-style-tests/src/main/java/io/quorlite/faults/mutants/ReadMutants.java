@@ -20,7 +20,8 @@ final class ReadMutants {
         return List.of(
                 Mutant.of(
                                 "read-unconfirmed",
-                                "a leader serves linearizable reads without confirming its leadership, and does not step" + " down when partitioned",
+                                "a leader serves linearizable reads without confirming its leadership, and does not step"
+                                        + " down when partitioned",
                                 "register",
                                 Rewrite.withoutCalls(ENGINE, "readLeader", "getQuorum"),
                                 // Otherwise the leader would step down before the others elect a new one.

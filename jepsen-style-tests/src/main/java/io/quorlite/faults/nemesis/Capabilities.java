@@ -54,7 +54,8 @@ public final class Capabilities {
         try {
             return WallClock.problem(WallClock.compile(scratch.resolve("probe-clock")));
         } catch (IOException e) {
-            return "cannot build or load the library that fakes the wall clock (needs Debian's package gcc): " + e.getMessage();
+            return "cannot build or load the library that fakes the wall clock (needs Debian's package gcc): "
+                    + e.getMessage();
         }
     }
 

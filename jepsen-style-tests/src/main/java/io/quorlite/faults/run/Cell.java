@@ -17,10 +17,13 @@ public record Cell(Workload workload, List<FaultKind> faults, int nodes, int sec
     public Cell {
         faults = workload == Workload.MEMBERSHIP ? withMembers(faults) : List.copyOf(faults);
         if (faults.contains(FaultKind.MEMBERS) && faults.stream().anyMatch(FaultKind::needsLinks)) {
-            throw new IllegalArgumentException("membership changes cannot be combined with faults of network links: they need TLS, which" + " the link proxies do not support");
+            throw new IllegalArgumentException(
+                    "membership changes cannot be combined with faults of network links: they need TLS, which"
+                            + " the link proxies do not support");
         }
         if (nodes < 1 || seconds < 1) {
-            throw new IllegalArgumentException("a run needs at least 1 node and 1 s, but got " + nodes + " nodes and " + seconds + " s");
+            throw new IllegalArgumentException(
+                    "a run needs at least 1 node and 1 s, but got " + nodes + " nodes and " + seconds + " s");
         }
     }
 

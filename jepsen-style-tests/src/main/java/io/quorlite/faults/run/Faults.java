@@ -27,8 +27,9 @@ import picocli.CommandLine.Spec;
 /** The {@code faults} command, which runs a cluster under load and injected faults, and checks the recorded history. */
 @Command(
         name = "faults",
-        description =
-                "Runs a cluster under load and injected faults, and checks the recorded history for" + " violations of Quorlite's guarantees. A cell is one run: a workload, faults, a cluster" + " size, a duration and a seed.",
+        description = "Runs a cluster under load and injected faults, and checks the recorded history for"
+                + " violations of Quorlite's guarantees. A cell is one run: a workload, faults, a cluster"
+                + " size, a duration and a seed.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
@@ -57,32 +58,43 @@ public final class Faults implements Callable<Integer> {
             description = "Selects the faults to inject; join several with + (default: ${DEFAULT-VALUE}).")
     String nemesis = "";
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Sets the number of nodes in the cluster (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            description = "Sets the number of nodes in the cluster (default: ${DEFAULT-VALUE}).")
     int nodes;
 
     @Option(names = "--minutes", description = "Sets the duration of load and faults, in minutes. Overrides --seconds.")
     @Nullable Double minutes;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Sets the duration of load and faults, in seconds (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "30",
+            description = "Sets the duration of load and faults, in seconds (default: ${DEFAULT-VALUE}).")
     int seconds;
 
-    @Option(names = "--seed", description = "Sets the random seed of the requests and the fault schedule (default: random).")
+    @Option(
+            names = "--seed",
+            description = "Sets the random seed of the requests and the fault schedule (default: random).")
     @Nullable Long seed;
 
-    @Option(names = "--matrix", description = "Runs a predefined set of workload and fault combinations: quick, full or soak.")
+    @Option(
+            names = "--matrix",
+            description = "Runs a predefined set of workload and fault combinations: quick, full or soak.")
     @Nullable String matrix;
 
     @Option(
             names = "--sample",
             paramLabel = "CELLS",
-            description = "Runs only a random sample of this many combinations from --matrix. The seed determines" + " the sample.")
+            description = "Runs only a random sample of this many combinations from --matrix. The seed determines"
+                    + " the sample.")
     @Nullable Integer sample;
 
     @Option(
             names = "--pause-after",
             paramLabel = "MINUTES",
-            description =
-                    "Starts no more runs after this many minutes. If you repeat the command, the full and" + " soak matrices skip the combinations that were VALID with the same build.")
+            description = "Starts no more runs after this many minutes. If you repeat the command, the full and"
+                    + " soak matrices skip the combinations that were VALID with the same build.")
     @Nullable Double pauseAfter;
 
     @Option(
@@ -91,7 +103,9 @@ public final class Faults implements Callable<Integer> {
             description = "Sets the number of runs that execute in parallel (default: ${DEFAULT-VALUE}).")
     int jobs;
 
-    @Option(names = "--strict", description = "Fails, instead of skipping the run, if this machine cannot inject a fault of the matrix.")
+    @Option(
+            names = "--strict",
+            description = "Fails, instead of skipping the run, if this machine cannot inject a fault of the matrix.")
     boolean strict;
 
     @Option(names = "--results", description = "Prints a table of the recorded results of all runs with this build.")
@@ -103,10 +117,15 @@ public final class Faults implements Callable<Integer> {
             description = "Injects the named server bugs (mutants), or all, and reports which checkers detect each.")
     List<String> mutants = List.of();
 
-    @Option(names = "--list", description = "Lists the workloads, faults and mutants, and the faults that this machine cannot inject.")
+    @Option(
+            names = "--list",
+            description = "Lists the workloads, faults and mutants, and the faults that this machine cannot inject.")
     boolean list;
 
-    @Option(names = "--launcher", required = true, description = "Sets the path of the node-agent launcher to test. bin/faults passes it.")
+    @Option(
+            names = "--launcher",
+            required = true,
+            description = "Sets the path of the node-agent launcher to test. bin/faults passes it.")
     Path launcher = Path.of("");
 
     @Option(
@@ -248,7 +267,11 @@ public final class Faults implements Callable<Integer> {
         print.println("faults:");
         for (FaultKind fault : FaultKind.values()) {
             String missing = fault.missing(capabilities);
-            print.printf(Locale.ROOT, "  %-20s%s%n", fault.argument(), missing == null ? "" : "not supported on this machine: " + missing);
+            print.printf(
+                    Locale.ROOT,
+                    "  %-20s%s%n",
+                    fault.argument(),
+                    missing == null ? "" : "not supported on this machine: " + missing);
         }
         print.println("mutants:");
         for (Mutant mutant : Mutants.all()) {

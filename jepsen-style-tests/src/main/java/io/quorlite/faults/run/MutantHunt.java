@@ -132,7 +132,8 @@ public final class MutantHunt {
         }
         boolean changed = mutant.types().stream().allMatch(type -> said.contains(MutantAgent.CHANGED + type));
         if (!changed || said.stream().anyMatch(line -> line.startsWith(MutantAgent.FAILED))) {
-            throw new IllegalStateException("mutant " + mutant.name() + " was not injected into any node, or only in part; the Java agent logged: " + said);
+            throw new IllegalStateException("mutant " + mutant.name()
+                    + " was not injected into any node, or only in part; the Java agent logged: " + said);
         }
     }
 }

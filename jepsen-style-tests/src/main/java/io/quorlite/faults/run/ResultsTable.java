@@ -71,7 +71,8 @@ final class ResultsTable {
         }
         lines.add(String.format(
                 Locale.ROOT,
-                "%d cells, %d of them VALID, %d calls, %d faults; build %s. † A node exited after" + " detecting injected corruption.",
+                "%d cells, %d of them VALID, %d calls, %d faults; build %s. † A node exited after"
+                        + " detecting injected corruption.",
                 all.size(),
                 all.stream().filter(Ledger.Entry::isValid).count(),
                 all.stream()

@@ -212,7 +212,9 @@ public final class Run {
         }
         if (problem != null) {
             ownVerdicts.add(Verdict.invalid(
-                    "recovery", "the cluster must recover after the faults are healed", List.of("the cluster did not recover: " + problem.getMessage())));
+                    "recovery",
+                    "the cluster must recover after the faults are healed",
+                    List.of("the cluster did not recover: " + problem.getMessage())));
             ownVerdicts.addAll(ended(cluster));
         }
         history.phase(HistoryLine.Phase.FINAL_READS);
@@ -225,9 +227,12 @@ public final class Run {
     private List<Verdict> ended(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()
                 .filter(node -> !cluster.node(node).isAlive())
-                .map(node -> FaultCluster.name(node) + " exited with code " + cluster.node(node).exitCode() + "; see its last log")
+                .map(node -> FaultCluster.name(node) + " exited with code "
+                        + cluster.node(node).exitCode() + "; see its last log")
                 .toList();
-        return ended.isEmpty() ? List.of() : List.of(Verdict.invalid("survival", "no node may exit after the faults are healed", ended));
+        return ended.isEmpty()
+                ? List.of()
+                : List.of(Verdict.invalid("survival", "no node may exit after the faults are healed", ended));
     }
 
     /** Waits a few seconds for the nodes to become healthy. Returns the problem, or null if they are healthy. */

@@ -136,7 +136,8 @@ public final class SoakNode {
                     name + ": " + String.join(" ", arguments) + " timed out:\n" + Files.readString(output));
         }
         if (process.exitValue() != 0) {
-            throw new IOException(name + ": " + String.join(" ", arguments) + " exited with code " + process.exitValue() + ":\n" + Files.readString(output));
+            throw new IOException(name + ": " + String.join(" ", arguments) + " exited with code " + process.exitValue()
+                    + ":\n" + Files.readString(output));
         }
         return Files.readString(output);
     }

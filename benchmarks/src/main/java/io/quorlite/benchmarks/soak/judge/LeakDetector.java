@@ -14,7 +14,11 @@ import java.util.function.DoublePredicate;
 public final class LeakDetector {
     /** The pass criterion, as shown in the command's help. */
     public static final String RULE =
-            "A run fails if a resource grows from the first third of the evaluated period to the" + " second and again to the last, each time by more than its tolerance and its noise. The" + " first third of a process's lifetime is not evaluated, and a process that ran for less" + " than 20 minutes has a larger tolerance. Latency counts as growing only if it also grows" + " relative to the machine's fsync and thread handoff times.";
+            "A run fails if a resource grows from the first third of the evaluated period to the"
+                    + " second and again to the last, each time by more than its tolerance and its noise. The"
+                    + " first third of a process's lifetime is not evaluated, and a process that ran for less"
+                    + " than 20 minutes has a larger tolerance. Latency counts as growing only if it also grows"
+                    + " relative to the machine's fsync and thread handoff times.";
 
     /** The initial fraction of a process's lifetime, or of the run, that counts as warm-up and is not evaluated. */
     private static final double WARM_UP_FRACTION = 1 / 3.0;

@@ -61,7 +61,9 @@ final class ObjectRequests {
     private long write(MemberClient api, StoredObject object, TxnRequest request) {
         TxnResponse answer = api.kv().txn(request);
         if (!answer.getSucceeded()) {
-            alarm.raise(api.name() + " rejected the compare-and-swap of " + object.key() + ", which was last written at revision " + object.modRevision() + "; it returned " + found(answer.getResponses(0).getResponseRange()));
+            alarm.raise(api.name() + " rejected the compare-and-swap of " + object.key()
+                    + ", which was last written at revision " + object.modRevision() + "; it returned "
+                    + found(answer.getResponses(0).getResponseRange()));
         }
         return answer.getHeader().getRevision();
     }
@@ -107,7 +109,8 @@ final class ObjectRequests {
         Map<String, Long> after = population.known();
         before.forEach((key, modRevision) -> {
             if (modRevision.equals(after.get(key)) && !modRevision.equals(listed.get(key))) {
-                alarm.raise(api.name() + " listed " + key + " with mod revision " + listed.get(key) + " instead of " + modRevision);
+                alarm.raise(api.name() + " listed " + key + " with mod revision " + listed.get(key) + " instead of "
+                        + modRevision);
             }
         });
         return pages;

@@ -93,7 +93,8 @@ final class SoakWatch {
                 over = true;
                 cancel();
                 if (response.getCompactRevision() != 0) {
-                    alarm.raise(reader.name() + " was cancelled because of a compaction at revision " + response.getCompactRevision());
+                    alarm.raise(reader.name() + " was cancelled because of a compaction at revision "
+                            + response.getCompactRevision());
                 }
             } else if (response.getCreated()) {
                 created = true;

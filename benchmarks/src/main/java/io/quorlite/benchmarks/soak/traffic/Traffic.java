@@ -157,7 +157,8 @@ public final class Traffic implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
         while (!alarm.isRaised() && !chronicle.laggingWatch(newest).isEmpty()) {
             if (System.nanoTime() > deadline) {
-                alarm.raise("a watch did not catch up to the latest revision " + newest + ": " + chronicle.laggingWatch(newest));
+                alarm.raise("a watch did not catch up to the latest revision " + newest + ": "
+                        + chronicle.laggingWatch(newest));
             }
             watches.forEach(SoakWatch::poll);
             TimeUnit.MILLISECONDS.sleep(200);

@@ -44,7 +44,8 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         all.onEvents(List.of(put(13, "/pods/c")));
 
-        assertThat(alarm.failure()).isEqualTo("gap after revision 11: the watches next reported a write of /pods/c in revision 13");
+        assertThat(alarm.failure())
+                .isEqualTo("gap after revision 11: the watches next reported a write of /pods/c in revision 13");
     }
 
     @Test
@@ -52,8 +53,7 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a"), put(12, "/pods/b")));
         pods.onEvents(List.of(put(12, "/pods/b")));
 
-        assertThat(alarm.failure())
-                .isEqualTo("pods missed or misreported a write of /pods/a in revision 11");
+        assertThat(alarm.failure()).isEqualTo("pods missed or misreported a write of /pods/a in revision 11");
     }
 
     @Test
@@ -69,7 +69,8 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/a")));
         all.onEvents(List.of(put(11, "/pods/a")));
 
-        assertThat(alarm.failure()).isEqualTo("all reported a duplicate or out-of-order event: a write of /pods/a in revision 11");
+        assertThat(alarm.failure())
+                .isEqualTo("all reported a duplicate or out-of-order event: a write of /pods/a in revision 11");
     }
 
     @Test
@@ -86,7 +87,8 @@ class WatchCheckerTest {
         all.onEvents(List.of(put(11, "/pods/b")));
 
         assertThat(alarm.failure())
-                .isEqualTo("a write of /pods/a in revision 11 was acknowledged, but the watches reported a write of /pods/b"
-                        + " in revision 11");
+                .isEqualTo(
+                        "a write of /pods/a in revision 11 was acknowledged, but the watches reported a write of /pods/b"
+                                + " in revision 11");
     }
 }

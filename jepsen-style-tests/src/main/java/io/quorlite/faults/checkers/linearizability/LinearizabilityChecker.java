@@ -47,7 +47,8 @@ public final class LinearizabilityChecker {
                 case LINEARIZABLE -> {}
                 case IMPOSSIBLE -> findings.add("key " + key + ": " + search.explanation());
                 case OUT_OF_TIME ->
-                    findings.undecided("key " + key + ": the linearizability search timed out after " + timeoutNanos / 1_000_000 + " ms");
+                    findings.undecided("key " + key + ": the linearizability search timed out after "
+                            + timeoutNanos / 1_000_000 + " ms");
             }
         });
         if (calls.stream().allMatch(Call::isUnknown)) {

@@ -79,7 +79,8 @@ public final class RegisterChecker implements Checker {
                 boolean done = operation.response() instanceof Response.TxnResult answer && answer.succeeded();
                 calls.add(call(operation, txn.compares().get(0).range().key(), cas, Output.done(done)));
             } else if (cas == null) {
-                unclear.undecided("cannot check a transaction that is not a compare-and-set of one register: " + operation);
+                unclear.undecided(
+                        "cannot check a transaction that is not a compare-and-set of one register: " + operation);
             }
         } else if (request instanceof StoreRequest.DeleteRange) {
             unclear.undecided("cannot check a delete of a key range: " + operation);

@@ -104,7 +104,9 @@ final class Search<S, I, O> {
                 stuck.add(completed.get(call) + " (line " + (completed.get(call).begin() + 1) + ")");
             }
         }
-        return "only " + longestCount + " of " + completed.size() + " calls can be linearized (" + unknown.size() + " more have an unknown outcome); in the resulting state " + longestState + ", none of these calls can come next: " + stuck;
+        return "only " + longestCount + " of " + completed.size() + " calls can be linearized (" + unknown.size()
+                + " more have an unknown outcome); in the resulting state " + longestState
+                + ", none of these calls can come next: " + stuck;
     }
 
     private boolean takeCompleted(Entry entry) {
@@ -243,7 +245,8 @@ final class Search<S, I, O> {
             @Nullable Entry begin) {
         Entry entry() {
             if (begin == null) {
-                throw new IllegalStateException("a call of unknown outcome has no entry in the list of completed calls");
+                throw new IllegalStateException(
+                        "a call of unknown outcome has no entry in the list of completed calls");
             }
             return begin;
         }

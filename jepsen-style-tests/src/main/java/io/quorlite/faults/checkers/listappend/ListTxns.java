@@ -83,7 +83,8 @@ final class ListTxns {
                 Txn other = writers.computeIfAbsent(step.key(), key -> new TreeMap<>())
                         .put(element, txn);
                 if (other != null) {
-                    ambiguous.add("element " + element + " of " + step.key() + " is appended by two transactions: " + other + " and " + txn);
+                    ambiguous.add("element " + element + " of " + step.key() + " is appended by two transactions: "
+                            + other + " and " + txn);
                 }
             }
         }

@@ -61,7 +61,8 @@ final class VersionOrders {
             } else if (read != null) {
                 List<Long> expected = known.get(step.key());
                 if (expected != null ? !read.equals(expected) : !endsWith(read, appended)) {
-                    findings.add("internal inconsistency: " + step + " contradicts the transaction's earlier steps: " + txn);
+                    findings.add(
+                            "internal inconsistency: " + step + " contradicts the transaction's earlier steps: " + txn);
                 } else if (expected == null) {
                     List<Long> before = read.subList(0, read.size() - appended.size());
                     checkRead(txn, step.key(), read, before);
@@ -83,7 +84,8 @@ final class VersionOrders {
             if (writer == null) {
                 findings.add("garbage read: no transaction appended " + element + " to " + key + ": " + txn);
             } else if (writer.operation().isFail()) {
-                findings.add("G1a, aborted read: element " + element + " of " + key + " was appended by a failed transaction: " + writer + "; read by " + txn);
+                findings.add("G1a, aborted read: element " + element + " of " + key
+                        + " was appended by a failed transaction: " + writer + "; read by " + txn);
             }
         }
         checkIntermediateRead(txn, key, before);
@@ -104,7 +106,8 @@ final class VersionOrders {
         if (writer != null && writer.number() != txn.number()) {
             List<Long> appended = writer.appended(key);
             if (appended.get(appended.size() - 1) != last) {
-                findings.add("G1b, intermediate read: " + key + " ends with " + last + ", but the transaction that appended it then appended more: " + writer + "; read by " + txn);
+                findings.add("G1b, intermediate read: " + key + " ends with " + last
+                        + ", but the transaction that appended it then appended more: " + writer + "; read by " + txn);
             }
         }
     }

@@ -22,7 +22,8 @@ final class EventRules {
             if (event.isDelete() && old == null) {
                 findings.add("revision " + revision + " deletes a key that does not exist: " + event);
             } else if (!event.isDelete() && !follows(event.kv(), old)) {
-                findings.add("revision " + revision + " has a wrong version or create revision: " + event + " after " + old);
+                findings.add(
+                        "revision " + revision + " has a wrong version or create revision: " + event + " after " + old);
             }
         }
     }

@@ -49,7 +49,8 @@ public final class LeaseBoundsChecker implements Checker {
         if (endsExpected && replay.leaseEnds().isEmpty()) {
             findings.undecided("no lease with attached keys expired or was revoked during the run");
         }
-        return findings.verdict(lives.size() + " leases, of which " + replay.leaseEnds().size() + " expired or were revoked with attached keys");
+        return findings.verdict(lives.size() + " leases, of which "
+                + replay.leaseEnds().size() + " expired or were revoked with attached keys");
     }
 
     private static void checkEnds(
@@ -64,7 +65,8 @@ public final class LeaseBoundsChecker implements Checker {
             }
             long nanos = history.lines().get(shownAt).nanos();
             if (!life.mayBeRevokedBefore(shownAt) && nanos < life.livesUntilNanos(shownAt)) {
-                findings.add(end + ", " + millis(life.livesUntilNanos(shownAt) - nanos) + " before the lease could expire (line " + (shownAt + 1) + ")");
+                findings.add(end + ", " + millis(life.livesUntilNanos(shownAt) - nanos)
+                        + " before the lease could expire (line " + (shownAt + 1) + ")");
             }
             life.renewals().stream()
                     .filter(operation -> operation.isOk() && operation.callIndex() > shownAt)
@@ -77,11 +79,14 @@ public final class LeaseBoundsChecker implements Checker {
         for (Operation sighting : life.observations()) {
             boolean alive = LeaseHistory.seconds(sighting) > 0;
             if (alive && sighting.callNanos() > dueNanos) {
-                findings.add("lease " + life.id() + " still exists " + millis(sighting.callNanos() - dueNanos) + " after it should have expired: " + sighting);
+                findings.add("lease " + life.id() + " still exists " + millis(sighting.callNanos() - dueNanos)
+                        + " after it should have expired: " + sighting);
             } else if (!alive
                     && !life.mayBeRevokedBefore(sighting.returnIndex())
                     && sighting.returnNanos() < life.livesUntilNanos(sighting.callIndex())) {
-                findings.add("lease " + life.id() + " expired " + millis(life.livesUntilNanos(sighting.callIndex()) - sighting.returnNanos()) + " too early: " + sighting);
+                findings.add("lease " + life.id() + " expired "
+                        + millis(life.livesUntilNanos(sighting.callIndex()) - sighting.returnNanos()) + " too early: "
+                        + sighting);
             }
         }
     }
@@ -103,7 +108,8 @@ public final class LeaseBoundsChecker implements Checker {
         }
         List<String> left = LeaseKeys.attached(replay.log().state(revision), life.id());
         if (!left.isEmpty()) {
-            findings.add("lease " + life.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left + " still exist at revision " + revision);
+            findings.add("lease " + life.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left
+                    + " still exist at revision " + revision);
         }
     }
 

@@ -74,21 +74,25 @@ final class Replay {
         long floor = time.floor(operation);
         long revision = operation.answer().revision();
         if (Requests.isLinearizable(request) && revision < floor) {
-            findings.add("stale response: it has revision " + revision + ", but revision " + floor + " had been seen before the call: " + operation);
+            findings.add("stale response: it has revision " + revision + ", but revision " + floor
+                    + " had been seen before the call: " + operation);
         }
     }
 
     private void checkResponse(Operation operation, StoreRequest request) {
         long revision = operation.answer().revision();
         if (!log.knows(revision)) {
-            findings.undecided("cannot check revision " + revision + ", because the watches on all keys reported only up to revision " + log.knownTo() + ": " + operation);
+            findings.undecided("cannot check revision " + revision
+                    + ", because the watches on all keys reported only up to revision " + log.knownTo() + ": "
+                    + operation);
         } else if (RequestModel.knows(request)) {
             checkNamedRevision(operation, request);
             checkEffect(operation, request, revision);
         } else if (request instanceof StoreRequest.LeaseRevoke revoke) {
             List<String> left = LeaseKeys.attached(log.state(revision), revoke.id());
             if (!left.isEmpty()) {
-                findings.add("lease revoked, but its keys " + left + " still exist at revision " + revision + ": " + operation);
+                findings.add("lease revoked, but its keys " + left + " still exist at revision " + revision + ": "
+                        + operation);
             }
         } else if (request instanceof StoreRequest.Compact compact) {
             if (compact.revision() > revision) {
@@ -128,15 +132,19 @@ final class Replay {
         }
         RequestModel.Effect read = RequestModel.apply(request, revision, log::state);
         if (!read.events().isEmpty()) {
-            findings.add("lost or altered write: the call was acknowledged, but revision " + revision + " has the events " + log.events(revision) + " and the response does not follow from the previous revision: " + operation);
+            findings.add("lost or altered write: the call was acknowledged, but revision " + revision
+                    + " has the events " + log.events(revision)
+                    + " and the response does not follow from the previous revision: " + operation);
         } else if (!read.response().equals(operation.answer())) {
-            findings.add("wrong response: the correct one at revision " + revision + " is " + shortened(read.response()) + ": " + operation);
+            findings.add("wrong response: the correct one at revision " + revision + " is " + shortened(read.response())
+                    + ": " + operation);
         }
     }
 
     private void checkWrite(Operation operation, long revision, List<RecordedEvent> effect) {
         if (!RevisionWriters.withoutPrevKvs(effect).equals(log.events(revision))) {
-            findings.add("lost write: the call was acknowledged, but revision " + revision + " has the events " + log.events(revision) + ": " + operation);
+            findings.add("lost write: the call was acknowledged, but revision " + revision + " has the events "
+                    + log.events(revision) + ": " + operation);
             return;
         }
         Operation other = owners.claim(revision, operation);
@@ -144,7 +152,8 @@ final class Replay {
             findings.add("two acknowledged writes share revision " + revision + ": " + other + " and " + operation);
         }
         if (revision <= time.floor(operation)) {
-            findings.add("a write got revision " + revision + ", which had already been seen before the call: " + operation);
+            findings.add(
+                    "a write got revision " + revision + ", which had already been seen before the call: " + operation);
         }
     }
 

@@ -112,7 +112,8 @@ public final class RestoreChecker implements Checker {
             }
             long revision = operation.answer().revision();
             if (Requests.isLinearizable((StoreRequest) operation.request()) && revision < floor) {
-                findings.add("stale response: revision " + floor + " already existed before the call: " + brief(operation));
+                findings.add(
+                        "stale response: revision " + floor + " already existed before the call: " + brief(operation));
             }
             Operation restore = restores.get(epochOf(revision));
             if (restore != null && restore.isFail()) {

@@ -90,7 +90,8 @@ final class RevisionLog {
             source.revisions().forEach((revision, told) -> {
                 LogSource.Shown other = merged.get(revision);
                 if (other != null && !other.events().equals(told.events())) {
-                    findings.add("watches disagree on revision " + revision + ": " + source.watch() + " reported " + told.events() + ", but another watch reported " + other.events());
+                    findings.add("watches disagree on revision " + revision + ": " + source.watch() + " reported "
+                            + told.events() + ", but another watch reported " + other.events());
                 }
                 if (other == null || told.index() < other.index()) {
                     merged.put(revision, told);
@@ -113,7 +114,8 @@ final class RevisionLog {
                 .filter(source -> source.from() <= revision && source.to() >= revision)
                 .findFirst()
                 .ifPresentOrElse(
-                        source -> findings.add("revision " + revision + " is missing: " + source.watch() + " covers all keys up to revision " + source.to() + ", but reported no events for it"),
+                        source -> findings.add("revision " + revision + " is missing: " + source.watch()
+                                + " covers all keys up to revision " + source.to() + ", but reported no events for it"),
                         () -> findings.undecided("no watch on all keys covers revision " + revision));
     }
 

@@ -31,6 +31,7 @@ public final class RevisionReplayChecker implements Checker {
         if (replay.log().knownTo() == RevisionLog.FIRST) {
             findings.undecided("no watch on all keys reported any write");
         }
-        return findings.verdict(history.storeOperations().count() + " calls checked against revisions 1 to " + replay.log().knownTo());
+        return findings.verdict(history.storeOperations().count() + " calls checked against revisions 1 to "
+                + replay.log().knownTo());
     }
 }

@@ -145,7 +145,8 @@ final class RevisionWriters {
         }
         return alike.isEmpty()
                 ? what + " was not written by any call"
-                : what + " matches only calls that wrote another revision or began later (applied twice, or before" + " the request was sent), such as " + alike.get(0);
+                : what + " matches only calls that wrote another revision or began later (applied twice, or before"
+                        + " the request was sent), such as " + alike.get(0);
     }
 
     private static boolean isKeyValueRequest(Operation operation) {

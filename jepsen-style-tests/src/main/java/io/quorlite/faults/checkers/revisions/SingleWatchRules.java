@@ -64,7 +64,12 @@ final class SingleWatchRules {
             if (ended || (created == message.is(Kind.CREATED) && !refused)) {
                 reportViolation(
                         "protocol",
-                        message.heard().kind() + " message " + (ended ? "after the watch ended" : created ? "after the watch was already created" : "before the watch was created"));
+                        message.heard().kind() + " message "
+                                + (ended
+                                        ? "after the watch ended"
+                                        : created
+                                                ? "after the watch was already created"
+                                                : "before the watch was created"));
             }
             created |= message.is(Kind.CREATED);
             ended |= message.heard().isEnd();
@@ -73,7 +78,8 @@ final class SingleWatchRules {
                 if (message.heard().revision() < message.lastRevision()) {
                     reportViolation(
                             "protocol",
-                            "header revision " + message.heard().revision() + " is below the last event's revision " + message.lastRevision());
+                            "header revision " + message.heard().revision() + " is below the last event's revision "
+                                    + message.lastRevision());
                 }
             } else if (message.is(Kind.PROGRESS)) {
                 told = Math.max(told, message.heard().revision());
@@ -86,7 +92,10 @@ final class SingleWatchRules {
     private void checkCompacted(Watch.Message message, long told) {
         long compacted = message.heard().compactRevision();
         if (told + 1 >= compacted || compacted > compactions.possiblyBy(message.index())) {
-            reportViolation("protocol", "the watch needs revision " + (told + 1) + " next, but was wrongly canceled because of a compaction at revision " + compacted);
+            reportViolation(
+                    "protocol",
+                    "the watch needs revision " + (told + 1)
+                            + " next, but was wrongly canceled because of a compaction at revision " + compacted);
         }
     }
 
@@ -141,14 +150,18 @@ final class SingleWatchRules {
             if (message.is(Kind.EVENTS)) {
                 if (message.firstRevision() <= progress) {
                     reportViolation(
-                            "bookmarkable", "event at revision " + message.firstRevision() + " after a progress notification for revision " + progress);
+                            "bookmarkable",
+                            "event at revision " + message.firstRevision()
+                                    + " after a progress notification for revision " + progress);
                 }
                 event = message.lastRevision();
             } else if (message.is(Kind.PROGRESS)) {
                 long made = message.heard().revision();
                 if (made < progress || made < event) {
                     reportViolation(
-                            "bookmarkable", "progress notification for revision " + made + " after one for revision " + progress + " and an event at revision " + event);
+                            "bookmarkable",
+                            "progress notification for revision " + made + " after one for revision " + progress
+                                    + " and an event at revision " + event);
                 }
                 progress = made;
             }
@@ -165,7 +178,8 @@ final class SingleWatchRules {
             return;
         }
         if (last > log.knownTo()) {
-            findings.undecided(watch + " reported up to revision " + last + ", but the watches on all keys cover only up to revision " + log.knownTo());
+            findings.undecided(watch + " reported up to revision " + last
+                    + ", but the watches on all keys cover only up to revision " + log.knownTo());
             last = log.knownTo();
         }
         List<RecordedEvent> wanted = new ArrayList<>();
@@ -200,7 +214,12 @@ final class SingleWatchRules {
         boolean created = !event.isDelete() && event.kv().createRevision() == event.revision();
         boolean absent = log.state(event.revision() - 1).get(event.key()) == null;
         if (!event.isDelete() && created != absent) {
-            reportViolation("isCreate", event + (absent ? " is marked as an update, but the key did not exist" : " is marked as a create, but the key already existed"));
+            reportViolation(
+                    "isCreate",
+                    event
+                            + (absent
+                                    ? " is marked as an update, but the key did not exist"
+                                    : " is marked as a create, but the key already existed"));
         }
     }
 

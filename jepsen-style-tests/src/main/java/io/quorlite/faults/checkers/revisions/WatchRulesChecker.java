@@ -31,7 +31,8 @@ public final class WatchRulesChecker implements Checker {
         if (history.watches().stream().allMatch(watch -> watch.events().isEmpty())) {
             findings.undecided("no watch reported any event");
         }
-        return findings.verdict(history.watches().size() + " watches checked against revisions 1 to " + replay.log().knownTo());
+        return findings.verdict(history.watches().size() + " watches checked against revisions 1 to "
+                + replay.log().knownTo());
     }
 
     /**

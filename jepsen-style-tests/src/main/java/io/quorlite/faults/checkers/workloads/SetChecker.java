@@ -96,7 +96,8 @@ public final class SetChecker implements Checker {
                 if (add == null) {
                     findings.add("set " + name + " contains " + element + ", which was never added: " + operation);
                 } else if (add.isFail()) {
-                    findings.add("set " + name + " contains " + element + ", although its add definitely failed: " + add);
+                    findings.add(
+                            "set " + name + " contains " + element + ", although its add definitely failed: " + add);
                 } else if (operation.returnIndex() < add.callIndex()) {
                     findings.add("set " + name + " contains " + element + " before it was added: " + operation);
                 }
@@ -122,9 +123,12 @@ public final class SetChecker implements Checker {
                     findings.undecided("set " + name + " was not read after " + element + " had been added");
                 }
             } else if (missing.size() == after.size()) {
-                findings.add("lost: " + element + " was in set " + name + " at line " + (since + 1) + ", but is missing from all later reads");
+                findings.add("lost: " + element + " was in set " + name + " at line " + (since + 1)
+                        + ", but is missing from all later reads");
             } else if (!missing.isEmpty()) {
-                findings.add("stale: " + element + " was in set " + name + " at line " + (since + 1) + ", but is missing from the read at line " + (missing.get(0).callIndex() + 1) + " and from " + (missing.size() - 1) + " other reads");
+                findings.add("stale: " + element + " was in set " + name + " at line " + (since + 1)
+                        + ", but is missing from the read at line "
+                        + (missing.get(0).callIndex() + 1) + " and from " + (missing.size() - 1) + " other reads");
             }
         }
     }

@@ -272,7 +272,9 @@ class MutatedHistoriesTest {
                     null);
             harm.append(atTwo, new Response.RangeResult(harm.lastRevision(), List.of(), 0, false), null);
         });
-        assertRejected("available revision was rejected", harm -> harm.append(atTwo, null, new Failure(Failure.Kind.FUTURE_REVISION, "")));
+        assertRejected(
+                "available revision was rejected",
+                harm -> harm.append(atTwo, null, new Failure(Failure.Kind.FUTURE_REVISION, "")));
         assertRejected(
                 "available revision was rejected",
                 harm -> harm.append(
