@@ -118,7 +118,7 @@ public final class CompareBenchmark implements Callable<Integer> {
                 ? root.resolve(
                         "benchmarks/target/compare-" + ProcessHandle.current().pid())
                 : directory;
-        BenchmarkEnvironment circumstances =
+        BenchmarkEnvironment environment =
                 BenchmarkEnvironment.now(commandLine(), etcd == null ? "no etcd" : version(etcd));
         List<Row> seen = new ArrayList<>();
         Files.createDirectories(data);
@@ -135,7 +135,7 @@ public final class CompareBenchmark implements Callable<Integer> {
         } finally {
             Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
-            Reports.write(folder, circumstances, seen);
+            Reports.write(folder, environment, seen);
             System.err.println("wrote compare.html and compare.json to " + folder);
         }
         return 0;
@@ -143,8 +143,8 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     private ServerGroup group(Path data, Kind kind, List<String> tracer) throws IOException {
         Path ours = nodeAgent == null ? root.resolve("node-agent/bin/node-agent") : nodeAgent;
-        Path program = kind == Kind.QUORLITE || etcd == null ? ours : etcd;
-        return new ServerGroup(kind, program, data.resolve("group-" + groupsMade++), nodes, tracer);
+        Path executable = kind == Kind.QUORLITE || etcd == null ? ours : etcd;
+        return new ServerGroup(kind, executable, data.resolve("group-" + groupsMade++), nodes, tracer);
     }
 
     private String commandLine() {

@@ -117,7 +117,7 @@ public class StoreBenchmark {
             store.commit(++index, 1, 0);
         }
         if (store.isCompactionPending()) {
-            store.compactSlice(4 * BATCH);
+            store.compactStep(4 * BATCH);
         }
     }
 

@@ -115,12 +115,12 @@ record ClientOptions(
     }
 
     private static @Nullable SslContext context(Map<String, String> options) throws SessionException {
-        File authority = file(options, "cacert");
+        File caFile = file(options, "cacert");
         File certificate = file(options, "cert");
         File key = file(options, "key");
-        boolean named = authority != null || certificate != null || key != null;
-        if (!isTrue(options, "tls", named)) {
-            if (named) {
+        boolean hasTlsFiles = caFile != null || certificate != null || key != null;
+        if (!isTrue(options, "tls", hasTlsFiles)) {
+            if (hasTlsFiles) {
                 throw invalidOption("tls=false cannot be combined with cacert, cert or key");
             }
             return null;
@@ -132,8 +132,8 @@ record ClientOptions(
         try {
             // The JDK's TLS provider needs no native library to be unpacked.
             SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (authority != null) {
-                context.trustManager(authority);
+            if (caFile != null) {
+                context.trustManager(caFile);
             }
             reading = "cert and key";
             if (certificate != null) {

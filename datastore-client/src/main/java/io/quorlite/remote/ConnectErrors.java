@@ -17,22 +17,22 @@ final class ConnectErrors {
     private ConnectErrors() {}
 
     static SessionException of(String address, Status status) {
-        String words = errorText(status);
+        String message = errorText(status);
         return switch (status.getCode()) {
             case UNAUTHENTICATED, INVALID_ARGUMENT, FAILED_PRECONDITION ->
                 new SessionException(
                         NOT_AUTHENTICATED,
                         0,
-                        address + " requires authentication; set the options user and password: " + words);
+                        address + " requires authentication; set the options user and password: " + message);
             case PERMISSION_DENIED ->
                 new SessionException(
                         Condition.NOT_ALLOWED,
-                        address + " allows only users with the root role to use SQL databases: " + words);
+                        address + " allows only users with the root role to use SQL databases: " + message);
             case UNIMPLEMENTED ->
                 new SessionException(
                         Condition.REFUSED,
                         address + " does not support SQL databases: it is an etcd server or an older Quorlite version");
-            default -> new SessionException(Condition.UNREACHABLE, address + ": " + words + hint(status));
+            default -> new SessionException(Condition.UNREACHABLE, address + ": " + message + hint(status));
         };
     }
 
@@ -74,11 +74,11 @@ final class ConnectErrors {
      */
     static String errorText(Status status) {
         @Nullable Throwable cause = causes(status).reduce((outer, inner) -> inner).orElse(null);
-        String words = cause != null && cause.getMessage() != null
+        String message = cause != null && cause.getMessage() != null
                 ? cause.getMessage().replaceFirst("^finishConnect.*: ", "") // strips the system call and errno
                 : status.getDescription();
-        return words == null
+        return message == null
                 ? status.getCode().name().toLowerCase(Locale.ROOT)
-                : words.lines().findFirst().orElse("");
+                : message.lines().findFirst().orElse("");
     }
 }

@@ -67,27 +67,27 @@ final class GrpcSqlTransport extends ClientCall.Listener<SessionFrame> implement
 
     @Override
     public void onMessage(SessionFrame reply) {
-        CompletableFuture<byte[]> asked;
+        CompletableFuture<byte[]> pendingReply;
         synchronized (pending) {
-            asked = pending.remove(reply.number());
+            pendingReply = pending.remove(reply.number());
         }
         call.request(1);
-        if (asked != null) {
-            asked.complete(reply.message());
+        if (pendingReply != null) {
+            pendingReply.complete(reply.message());
         }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        String why = "the connection to " + address + " was closed: " + ConnectErrors.errorText(status);
+        String reason = "the connection to " + address + " was closed: " + ConnectErrors.errorText(status);
         List<CompletableFuture<byte[]>> lost;
         synchronized (pending) {
-            closeReason = why;
+            closeReason = reason;
             lost = List.copyOf(pending.values());
             pending.clear();
         }
         begun.completeExceptionally(new StatusException(status));
-        lost.forEach(asked -> asked.completeExceptionally(new SqlTransportException(true, why)));
+        lost.forEach(pendingReply -> pendingReply.completeExceptionally(new SqlTransportException(true, reason)));
         connection.close();
     }
 

@@ -129,7 +129,7 @@ public final class RemoteDatabase implements SessionSource {
     private Session open(Member member) throws SessionException {
         GrpcConnection connection = member.connection().get();
         boolean begun = false;
-        GrpcSqlTransport carrier;
+        GrpcSqlTransport transport;
         try {
             Metadata headers = new Metadata();
             headers.put(HAS_LEADER, "true");
@@ -137,19 +137,19 @@ public final class RemoteDatabase implements SessionSource {
             if (token != null) {
                 headers.put(TOKEN, token);
             }
-            carrier = new GrpcSqlTransport(member.address(), connection);
-            begin(member, carrier, headers);
+            transport = new GrpcSqlTransport(member.address(), connection);
+            begin(member, transport, headers);
             begun = true;
         } finally {
             if (!begun) {
                 connection.close();
             }
         }
-        RemoteSession session = new RemoteSession(carrier, database, options.create());
-        boolean there = false;
+        RemoteSession session = new RemoteSession(transport, database, options.create());
+        boolean opened = false;
         try {
             session.describe(""); // this first call creates the database, or fails if the database is missing
-            there = true;
+            opened = true;
             return session;
         } catch (SessionException e) {
             // A node that is shutting down can report a conflict. No transaction exists yet, so treat the node as
@@ -158,7 +158,7 @@ public final class RemoteDatabase implements SessionSource {
                     ? new SessionException(Condition.UNREACHABLE, String.valueOf(e.getMessage()))
                     : e;
         } finally {
-            if (!there) {
+            if (!opened) {
                 session.close();
             }
         }
@@ -186,10 +186,10 @@ public final class RemoteDatabase implements SessionSource {
         }
     }
 
-    private void begin(Member member, GrpcSqlTransport carrier, Metadata headers) throws SessionException {
+    private void begin(Member member, GrpcSqlTransport transport, Metadata headers) throws SessionException {
         boolean begun = false;
         try {
-            carrier.begin(headers).get(options.connectMillis(), TimeUnit.MILLISECONDS);
+            transport.begin(headers).get(options.connectMillis(), TimeUnit.MILLISECONDS);
             begun = true;
         } catch (ExecutionException e) {
             throw ConnectErrors.of(
@@ -204,7 +204,7 @@ public final class RemoteDatabase implements SessionSource {
             throw new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());
         } finally {
             if (!begun) {
-                carrier.cancel();
+                transport.cancel();
             }
         }
     }

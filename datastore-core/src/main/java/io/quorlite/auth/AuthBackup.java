@@ -42,26 +42,26 @@ public final class AuthBackup {
      * @param backup the system records in the backup
      */
     public static List<SystemRecord> restored(List<SystemRecord> former, List<SystemRecord> backup) {
-        SystemRecord then = state(backup);
-        if (then == null) {
+        SystemRecord backupSetting = state(backup);
+        if (backupSetting == null) {
             return former;
         }
         List<SystemRecord> restored = new ArrayList<>(former.stream()
                 .filter(record -> !AuthState.isOneOf(record.name()))
                 .toList());
         for (SystemRecord record : backup) {
-            restored.add(record == then ? after(state(former), then) : record);
+            restored.add(record == backupSetting ? after(state(former), backupSetting) : record);
         }
         return restored;
     }
 
-    private static SystemRecord after(@Nullable SystemRecord former, SystemRecord then) {
+    private static SystemRecord after(@Nullable SystemRecord former, SystemRecord backupSetting) {
         AuthSetting was = former == null ? AuthSetting.OFF : AuthRecords.decodeSetting(former.value());
-        AuthSetting is = AuthRecords.decodeSetting(then.value());
+        AuthSetting is = AuthRecords.decodeSetting(backupSetting.value());
         long revision = Math.max(was.revision(), is.revision()) + 1;
         AuthSetting next = new AuthSetting(is.enabled(), revision, is.enabled() ? revision : 0, is.rootRevoked());
-        long version = Math.max(former == null ? 0 : former.version(), then.version()) + 1;
-        return new SystemRecord(then.name(), AuthRecords.encode(next), version);
+        long version = Math.max(former == null ? 0 : former.version(), backupSetting.version()) + 1;
+        return new SystemRecord(backupSetting.name(), AuthRecords.encode(next), version);
     }
 
     private static @Nullable SystemRecord state(List<SystemRecord> records) {

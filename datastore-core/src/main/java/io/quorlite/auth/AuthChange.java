@@ -184,8 +184,8 @@ public interface AuthChange {
         };
     }
 
-    private static void rejectRootRemoval(AuthState now, boolean goes) {
-        if (now.isEnabled() && goes) {
+    private static void rejectRootRemoval(AuthState now, boolean removesRoot) {
+        if (now.isEnabled() && removesRoot) {
             throw new AuthException(
                     Kind.INVALID_AUTH_CHANGE,
                     "the user root and its role root cannot be deleted or revoked while authentication is enabled");

@@ -70,7 +70,7 @@ public record Backup(
      * Returns a copy of this metadata that lists the SQL databases {@code names} as included and {@code without} as
      * missing.
      */
-    Backup with(Collection<String> names, Collection<String> without) {
+    Backup with(Collection<String> names, Collection<String> missingNames) {
         return new Backup(
                 clusterId,
                 clusterName,
@@ -81,7 +81,7 @@ public record Backup(
                 version,
                 created,
                 List.copyOf(names),
-                List.copyOf(without));
+                List.copyOf(missingNames));
     }
 
     /**
@@ -92,23 +92,23 @@ public record Backup(
     }
 
     Map<String, String> describe() {
-        Map<String, String> about = new TreeMap<>();
-        about.put("format", databases.isEmpty() ? FORMAT : FORMAT_WITH_DATABASES);
-        about.put("cluster_id", String.format("%016x", clusterId));
-        about.put("cluster_name", clusterName);
-        about.put("member", member);
-        about.put("revision", Long.toString(revision));
-        about.put("compact_revision", Long.toString(compactRevision));
-        about.put("hash", Integer.toUnsignedString(hash));
-        about.put("version", version);
-        about.put("created", created.toString());
+        Map<String, String> metadata = new TreeMap<>();
+        metadata.put("format", databases.isEmpty() ? FORMAT : FORMAT_WITH_DATABASES);
+        metadata.put("cluster_id", String.format("%016x", clusterId));
+        metadata.put("cluster_name", clusterName);
+        metadata.put("member", member);
+        metadata.put("revision", Long.toString(revision));
+        metadata.put("compact_revision", Long.toString(compactRevision));
+        metadata.put("hash", Integer.toUnsignedString(hash));
+        metadata.put("version", version);
+        metadata.put("created", created.toString());
         if (!databases.isEmpty()) {
-            about.put(DATABASES, String.join(" ", databases)); // database names contain no spaces
+            metadata.put(DATABASES, String.join(" ", databases)); // database names contain no spaces
         }
         if (!leftOut.isEmpty()) {
-            about.put(LEFT_OUT, String.join(" ", leftOut));
+            metadata.put(LEFT_OUT, String.join(" ", leftOut));
         }
-        return about;
+        return metadata;
     }
 
     /**
@@ -116,8 +116,8 @@ public record Backup(
      *
      * @throws DamagedBackupException if the metadata is missing or malformed, or has a newer format
      */
-    static Backup of(Map<String, String> about) throws DamagedBackupException {
-        String format = about.get("format");
+    static Backup of(Map<String, String> metadata) throws DamagedBackupException {
+        String format = metadata.get("format");
         if (format == null) {
             throw new DamagedBackupException("the file is a Quorlite database, but not a backup");
         }
@@ -127,28 +127,28 @@ public record Backup(
         }
         try {
             return new Backup(
-                    Long.parseUnsignedLong(text(about, "cluster_id"), 16),
-                    text(about, "cluster_name"),
-                    text(about, "member"),
-                    Long.parseLong(text(about, "revision")),
-                    Long.parseLong(text(about, "compact_revision")),
-                    Integer.parseUnsignedInt(text(about, "hash")),
-                    text(about, "version"),
-                    Instant.parse(text(about, "created")),
-                    names(about, DATABASES),
-                    names(about, LEFT_OUT));
+                    Long.parseUnsignedLong(text(metadata, "cluster_id"), 16),
+                    text(metadata, "cluster_name"),
+                    text(metadata, "member"),
+                    Long.parseLong(text(metadata, "revision")),
+                    Long.parseLong(text(metadata, "compact_revision")),
+                    Integer.parseUnsignedInt(text(metadata, "hash")),
+                    text(metadata, "version"),
+                    Instant.parse(text(metadata, "created")),
+                    names(metadata, DATABASES),
+                    names(metadata, LEFT_OUT));
         } catch (NumberFormatException | DateTimeException e) {
             throw new DamagedBackupException("the backup's metadata is malformed: " + e.getMessage());
         }
     }
 
-    private static List<String> names(Map<String, String> about, String name) {
-        String names = about.getOrDefault(name, "");
+    private static List<String> names(Map<String, String> metadata, String name) {
+        String names = metadata.getOrDefault(name, "");
         return names.isEmpty() ? List.of() : List.of(names.split(" "));
     }
 
-    private static String text(Map<String, String> about, String name) throws DamagedBackupException {
-        String value = about.get(name);
+    private static String text(Map<String, String> metadata, String name) throws DamagedBackupException {
+        String value = metadata.get(name);
         if (value == null) {
             throw new DamagedBackupException("the backup's metadata lacks the field " + name);
         }

@@ -44,14 +44,14 @@ public final class BackupChunkReader implements Closeable {
      * @throws DamagedBackupException if the file has changed since it was verified
      */
     public Bytes next() throws IOException {
-        byte[] piece = in.readNBytes((int) Math.min(chunkBytes, left));
-        digest.update(piece);
-        left -= piece.length;
-        boolean ended = piece.length == 0;
+        byte[] chunk = in.readNBytes((int) Math.min(chunkBytes, left));
+        digest.update(chunk);
+        left -= chunk.length;
+        boolean ended = chunk.length == 0;
         if (ended || left == 0 && !HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
             throw new DamagedBackupException("the backup file changed while it was being read");
         }
-        return Bytes.wrap(piece);
+        return Bytes.wrap(chunk);
     }
 
     @Override

@@ -53,35 +53,35 @@ public final class BackupFile {
      * @param copy a snapshot of a member's key-value store with the SQL databases appended; this method modifies the
      *     snapshot, so it cannot be used again
      * @param backup the metadata, without the list of SQL databases
-     * @param pace throttles the work
+     * @param throttle throttles the work
      * @return the metadata, with the list of SQL databases
      * @throws FileAlreadyExistsException if {@code file} exists
      */
-    public static Backup write(Path copy, Path file, Backup backup, Throttle pace) throws IOException {
+    public static Backup write(Path copy, Path file, Backup backup, Throttle throttle) throws IOException {
         requireNew(file);
-        return write(SnapshotSqlFiles.of(copy, pace), copy, file, backup, pace);
+        return write(SnapshotSqlFiles.of(copy, throttle), copy, file, backup, throttle);
     }
 
     /**
      * Writes a backup from the key-value snapshot {@code copy} and the SQL database files in {@code directory}. Can be
      * retried after an interruption.
      */
-    public static Backup write(Path copy, Path directory, Path file, Backup backup, Throttle pace) throws IOException {
+    public static Backup write(Path copy, Path directory, Path file, Backup backup, Throttle throttle) throws IOException {
         requireNew(file);
-        return write(SnapshotSqlFiles.in(directory, copy), copy, file, backup, pace);
+        return write(SnapshotSqlFiles.in(directory, copy), copy, file, backup, throttle);
     }
 
-    private static Backup write(SnapshotSqlFiles taken, Path copy, Path file, Backup backup, Throttle pace)
+    private static Backup write(SnapshotSqlFiles sqlFiles, Path copy, Path file, Backup backup, Throttle throttle)
             throws IOException {
         Path unfinished = temporaryPath(DataDirectory.checkedAbsolutePath(file));
-        try (SnapshotSqlFiles databases = taken) {
+        try (SnapshotSqlFiles databases = sqlFiles) {
             createPrivate(unfinished);
-            Backup whole = backup.with(databases.names(), databases.leftOut());
-            StoreFile.toBackup(copy, unfinished, whole.describe(), databases.detach(), pace);
-            databases.appendTo(unfinished, pace);
-            ChecksumTrailer.append(unfinished, pace);
+            Backup completeMetadata = backup.with(databases.names(), databases.leftOut());
+            StoreFile.toBackup(copy, unfinished, completeMetadata.describe(), databases.detach(), throttle);
+            databases.appendTo(unfinished, throttle);
+            ChecksumTrailer.append(unfinished, throttle);
             DurableFile.rename(unfinished, file);
-            return whole;
+            return completeMetadata;
         } finally {
             Files.deleteIfExists(unfinished);
         }
@@ -142,17 +142,17 @@ public final class BackupFile {
     }
 
     /** Verifies the checksum and every record of a backup, throttled by {@code pace}. */
-    public static Verified verify(Path file, Throttle pace) throws IOException {
-        String hash = ChecksumTrailer.check(file, pace);
+    public static Verified verify(Path file, Throttle throttle) throws IOException {
+        String hash = ChecksumTrailer.check(file, throttle);
         Backup backup = readMetadata(file);
         try {
-            StorePosition position = StoreFile.verify(file, pace).position();
+            StorePosition position = StoreFile.verify(file, throttle).position();
             if (position.revision() != backup.revision()) {
                 throw new DamagedBackupException("the backup's metadata states revision " + backup.revision()
                         + ", but its data is at revision " + position.revision());
             }
             AppendedDatabases.in(file, Files.size(file) - ChecksumTrailer.LENGTH)
-                    .verify(file, pace::step);
+                    .verify(file, throttle::step);
         } catch (CorruptBundleException e) {
             throw new DamagedBackupException("the backup's SQL databases are corrupt: " + e.getMessage());
         } catch (StorageException e) {
@@ -201,20 +201,20 @@ public final class BackupFile {
      * @param directory must not contain a member's data; if the restore is interrupted, no member can open the
      *     directory
      * @param settings must name neither peers nor a cluster to join
-     * @param seen the newest revision that clients are known to have seen; 0 if unknown
+     * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
      * @throws DamagedBackupException if the backup is corrupt
      */
-    public static Verified restore(Path file, Path directory, MemberSettings settings, long seen) throws IOException {
-        return restore(file, directory, settings, seen, 0);
+    public static Verified restore(Path file, Path directory, MemberSettings settings, long newestSeenRevision) throws IOException {
+        return restore(file, directory, settings, newestSeenRevision, 0);
     }
 
     /**
      * Creates the data directory of a new single-node cluster from a backup.
      *
-     * @param seen the newest revision that clients are known to have seen; 0 if unknown
+     * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
      * @param bump the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
      */
-    public static Verified restore(Path file, Path directory, MemberSettings settings, long seen, long bump)
+    public static Verified restore(Path file, Path directory, MemberSettings settings, long newestSeenRevision, long bump)
             throws IOException {
         Verified[] verified = new Verified[1];
         try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
@@ -223,7 +223,7 @@ public final class BackupFile {
             ChecksumTrailer.remove(database);
             Backup backup = verified[0].backup();
             long revision =
-                    new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), seen);
+                    new RestoreRevision(Instant.now(), bump).ofNewCluster(backup.revision(), backup.created(), newestSeenRevision);
             StoreFile.toNewClusterDatabase(database, revision - backup.revision());
         })) {
             log.info(
@@ -241,10 +241,10 @@ public final class BackupFile {
      * derived from the wall clock is not above {@code seen}.
      *
      * @param revision the backup's revision
-     * @param seen the newest revision that clients are known to have seen
+     * @param newestSeenRevision the newest revision that clients are known to have seen
      */
-    public static long firstRevision(long revision, long seen) {
-        long since = Math.max(0, seen - revision);
+    public static long firstRevision(long revision, long newestSeenRevision) {
+        long since = Math.max(0, newestSeenRevision - revision);
         long times = 1 + (since + REVISIONS_SKIPPED / 2) / REVISIONS_SKIPPED;
         return revision + times * REVISIONS_SKIPPED;
     }

@@ -26,13 +26,13 @@ final class ChecksumTrailer {
     private ChecksumTrailer() {}
 
     /** Appends the trailer to {@code file} and syncs the file. */
-    static void append(Path file, Throttle pace) throws IOException {
+    static void append(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
-            ByteBuffer seal = ByteBuffer.wrap(text(hex(channel, length, pace)).getBytes(StandardCharsets.US_ASCII));
+            ByteBuffer trailer = ByteBuffer.wrap(text(hex(channel, length, throttle)).getBytes(StandardCharsets.US_ASCII));
             channel.position(length);
-            while (seal.hasRemaining()) {
-                channel.write(seal);
+            while (trailer.hasRemaining()) {
+                channel.write(trailer);
             }
             channel.force(true);
         }
@@ -58,13 +58,13 @@ final class ChecksumTrailer {
      * @return the hash in hexadecimal
      * @throws DamagedBackupException if the trailer is missing or the hash does not match
      */
-    static String check(Path file, Throttle pace) throws IOException {
+    static String check(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            String sealed = read(channel);
-            String found = hex(channel, channel.size() - LENGTH, pace);
-            if (!found.equals(sealed)) {
+            String storedHash = read(channel);
+            String found = hex(channel, channel.size() - LENGTH, throttle);
+            if (!found.equals(storedHash)) {
                 throw new DamagedBackupException("checksum mismatch: the backup's SHA-256 is " + found + ", but was "
-                        + sealed + " when the backup was created");
+                        + storedHash + " when the backup was created");
             }
             return found;
         }
@@ -73,9 +73,9 @@ final class ChecksumTrailer {
     private static String read(FileChannel channel) throws IOException {
         long start = channel.size() - LENGTH;
         if (start > 0) {
-            ByteBuffer seal = ByteBuffer.allocate(LENGTH);
-            while (seal.hasRemaining() && channel.read(seal, start + seal.position()) >= 0) {}
-            String text = new String(seal.array(), StandardCharsets.US_ASCII);
+            ByteBuffer trailer = ByteBuffer.allocate(LENGTH);
+            while (trailer.hasRemaining() && channel.read(trailer, start + trailer.position()) >= 0) {}
+            String text = new String(trailer.array(), StandardCharsets.US_ASCII);
             String hash = text.substring(START.length(), START.length() + HASH_LENGTH);
             if (text.equals(text(hash))) {
                 return hash;
@@ -88,12 +88,12 @@ final class ChecksumTrailer {
         return START + hash + "\n";
     }
 
-    private static String hex(FileChannel channel, long length, Throttle pace) throws IOException {
-        return HexFormat.of().formatHex(hash(channel, length, pace));
+    private static String hex(FileChannel channel, long length, Throttle throttle) throws IOException {
+        return HexFormat.of().formatHex(hash(channel, length, throttle));
     }
 
     /** Returns the SHA-256 of a file's first {@code length} bytes. */
-    static byte[] hash(FileChannel channel, long length, Throttle pace) throws IOException {
+    static byte[] hash(FileChannel channel, long length, Throttle throttle) throws IOException {
         MessageDigest digest = sha256();
         byte[] buffer = new byte[BUFFER_BYTES];
         channel.position(0);
@@ -105,7 +105,7 @@ final class ChecksumTrailer {
             }
             digest.update(buffer, 0, read);
             left -= read;
-            pace.step();
+            throttle.step();
         }
         return digest.digest();
     }

@@ -29,9 +29,9 @@ final class ChunkCipher {
         this.head = head;
     }
 
-    byte[] encrypt(byte[] piece, boolean last) {
+    byte[] encrypt(byte[] chunk, boolean last) {
         try {
-            return cipher(Cipher.ENCRYPT_MODE, last).doFinal(piece);
+            return cipher(Cipher.ENCRYPT_MODE, last).doFinal(chunk);
         } catch (GeneralSecurityException e) {
             throw new AssertionError("AES-GCM encryption failed, although every JDK must support it", e);
         }
@@ -42,14 +42,14 @@ final class ChunkCipher {
      *
      * @throws DamagedBackupException if the chunk was modified or truncated
      */
-    byte[] decrypt(byte[] piece, boolean last) throws DamagedBackupException {
+    byte[] decrypt(byte[] chunk, boolean last) throws DamagedBackupException {
         long at = number;
-        if (piece.length < TAG_BYTES) {
+        if (chunk.length < TAG_BYTES) {
             throw new DamagedBackupException(
                     "the backup is truncated: the passphrase is correct, but chunk " + at + " is missing");
         }
         try {
-            return cipher(Cipher.DECRYPT_MODE, last).doFinal(piece);
+            return cipher(Cipher.DECRYPT_MODE, last).doFinal(chunk);
         } catch (AEADBadTagException e) {
             throw new DamagedBackupException("the backup is corrupt or truncated: the passphrase is correct, but chunk "
                     + at + " fails its integrity check");

@@ -40,37 +40,37 @@ public final class EncryptedBackup {
      * @param backup not modified
      * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
      */
-    public static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle pace) throws IOException {
-        encrypt(backup, file, passphrase, pace, EncryptionHeader.ITERATIONS);
+    public static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle throttle) throws IOException {
+        encrypt(backup, file, passphrase, throttle, EncryptionHeader.ITERATIONS);
     }
 
-    static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle pace, int iterations)
+    static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle throttle, int iterations)
             throws IOException {
         BackupFile.requireNew(file);
         requireFreeSpace(backup, file);
         String salt = EncryptionHeader.newSalt();
         EncryptionHeader.Secret secret = EncryptionHeader.secret(passphrase.text(), salt, iterations);
-        EncryptionHeader head =
+        EncryptionHeader header =
                 new EncryptionHeader(BackupFile.read(backup), Files.size(backup), iterations, salt, secret.check());
-        ChunkCipher cipher = head.cipher(secret);
+        ChunkCipher cipher = header.cipher(secret);
         Path unfinished = BackupFile.temporaryPath(DataDirectory.checkedAbsolutePath(file));
         try {
             BackupFile.createPrivate(unfinished);
             try (InputStream in = Files.newInputStream(backup);
                     FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 OutputStream out = Channels.newOutputStream(channel);
-                out.write(head.bytes());
-                byte[] piece = in.readNBytes(CHUNK_BYTES);
-                while (piece.length > 0) {
+                out.write(header.bytes());
+                byte[] chunk = in.readNBytes(CHUNK_BYTES);
+                while (chunk.length > 0) {
                     byte[] next = in.readNBytes(CHUNK_BYTES);
-                    out.write(cipher.encrypt(piece, next.length == 0));
-                    piece = next;
-                    pace.step();
+                    out.write(cipher.encrypt(chunk, next.length == 0));
+                    chunk = next;
+                    throttle.step();
                 }
                 channel.force(true);
             }
             var unused = read(unfinished);
-            decrypt(unfinished, OutputStream.nullOutputStream(), written -> secret, pace);
+            decrypt(unfinished, OutputStream.nullOutputStream(), written -> secret, throttle);
             DurableFile.rename(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
@@ -85,14 +85,14 @@ public final class EncryptedBackup {
      */
     static Backup read(Path file) throws IOException {
         try (InputStream in = open(file)) {
-            EncryptionHeader head = EncryptionHeader.read(in);
-            long pieces = (head.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
-            long whole = head.bytes().length + head.length() + pieces * ChunkCipher.TAG_BYTES;
+            EncryptionHeader header = EncryptionHeader.read(in);
+            long chunks = (header.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
+            long whole = header.bytes().length + header.length() + chunks * ChunkCipher.TAG_BYTES;
             if (Files.size(file) != whole) {
                 throw new DamagedBackupException("the file is truncated or has extra data: it has " + Files.size(file)
                         + " bytes, expected " + whole);
             }
-            return head.backup();
+            return header.backup();
         }
     }
 
@@ -111,7 +111,7 @@ public final class EncryptedBackup {
         try {
             BackupFile.createPrivate(backup);
             try (OutputStream out = Files.newOutputStream(backup)) {
-                decrypt(file, out, head -> head.secret(passphrase), Throttle.none());
+                decrypt(file, out, header -> header.secret(passphrase), Throttle.none());
             }
             whole = true;
         } finally {
@@ -127,26 +127,26 @@ public final class EncryptedBackup {
      * @throws WrongPassphraseException if the file was encrypted with another passphrase
      * @throws DamagedBackupException if the file is corrupt or truncated
      */
-    public static void check(Path file, Passphrase passphrase, Throttle pace) throws IOException {
-        decrypt(file, OutputStream.nullOutputStream(), head -> head.secret(passphrase), pace);
+    public static void check(Path file, Passphrase passphrase, Throttle throttle) throws IOException {
+        decrypt(file, OutputStream.nullOutputStream(), header -> header.secret(passphrase), throttle);
     }
 
     private interface Secrets {
-        EncryptionHeader.Secret of(EncryptionHeader head) throws WrongPassphraseException;
+        EncryptionHeader.Secret of(EncryptionHeader header) throws WrongPassphraseException;
     }
 
-    private static void decrypt(Path file, OutputStream out, Secrets secrets, Throttle pace) throws IOException {
+    private static void decrypt(Path file, OutputStream out, Secrets secrets, Throttle throttle) throws IOException {
         try (InputStream in = open(file)) {
-            EncryptionHeader head = EncryptionHeader.read(in);
-            ChunkCipher cipher = head.cipher(secrets.of(head));
+            EncryptionHeader header = EncryptionHeader.read(in);
+            ChunkCipher cipher = header.cipher(secrets.of(header));
             int length = CHUNK_BYTES + ChunkCipher.TAG_BYTES;
-            byte[] piece = in.readNBytes(length);
+            byte[] chunk = in.readNBytes(length);
             do {
                 byte[] next = in.readNBytes(length);
-                out.write(cipher.decrypt(piece, next.length == 0));
-                piece = next;
-                pace.step();
-            } while (piece.length > 0);
+                out.write(cipher.decrypt(chunk, next.length == 0));
+                chunk = next;
+                throttle.step();
+            } while (chunk.length > 0);
         }
     }
 

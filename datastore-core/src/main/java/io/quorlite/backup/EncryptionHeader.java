@@ -78,8 +78,8 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
      * @throws WrongPassphraseException if no decoding matches the passphrase hash in this header
      */
     Secret secret(Passphrase passphrase) throws WrongPassphraseException {
-        for (String reading : passphrase.decodings()) {
-            Secret secret = secret(reading, salt, iterations);
+        for (String decoding : passphrase.decodings()) {
+            Secret secret = secret(decoding, salt, iterations);
             if (secret.check().equals(check)) {
                 return secret;
             }

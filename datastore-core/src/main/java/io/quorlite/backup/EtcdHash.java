@@ -19,10 +19,10 @@ final class EtcdHash {
     private EtcdHash() {}
 
     /** Appends the hash to a database file and syncs the file. */
-    static void append(Path file, Throttle pace) throws IOException {
+    static void append(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
-            ByteBuffer hash = ByteBuffer.wrap(ChecksumTrailer.hash(channel, length, pace));
+            ByteBuffer hash = ByteBuffer.wrap(ChecksumTrailer.hash(channel, length, throttle));
             channel.position(length);
             while (hash.hasRemaining()) {
                 channel.write(hash);
@@ -47,12 +47,12 @@ final class EtcdHash {
                                 + " snapshot save'");
             }
             byte[] found = ChecksumTrailer.hash(channel, length, Throttle.none());
-            ByteBuffer said = ByteBuffer.allocate(LENGTH);
-            while (said.hasRemaining() && channel.read(said, length + said.position()) >= 0) {}
+            ByteBuffer storedHash = ByteBuffer.allocate(LENGTH);
+            while (storedHash.hasRemaining() && channel.read(storedHash, length + storedHash.position()) >= 0) {}
             HexFormat hex = HexFormat.of();
-            if (!Arrays.equals(found, said.array())) {
+            if (!Arrays.equals(found, storedHash.array())) {
                 throw new DamagedBackupException("the etcd snapshot is corrupt or truncated: its SHA-256 is "
-                        + hex.formatHex(found) + ", but its trailer states " + hex.formatHex(said.array()));
+                        + hex.formatHex(found) + ", but its trailer states " + hex.formatHex(storedHash.array()));
             }
             return hex.formatHex(found);
         }

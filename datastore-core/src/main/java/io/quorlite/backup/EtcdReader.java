@@ -48,7 +48,7 @@ public final class EtcdReader implements Closeable {
         try {
             file = BoltFile.open(snapshot);
         } catch (CorruptBoltException e) {
-            throw damaged(e);
+            throw corrupt(e);
         }
         try {
             return new EtcdReader(file, sha256);
@@ -108,11 +108,11 @@ public final class EtcdReader implements Closeable {
     }
 
     private static void requireValid(Revision revision, KeyValue kv) throws DamagedBackupException {
-        boolean sound = kv.modRevision() == revision.main()
+        boolean valid = kv.modRevision() == revision.main()
                 && kv.createRevision() > 0
                 && kv.createRevision() <= kv.modRevision()
                 && kv.version() > 0;
-        if (!sound) {
+        if (!valid) {
             throw new DamagedBackupException("the record at revision " + revision.main() + "." + revision.sub()
                     + " has inconsistent revision or version fields: " + kv);
         }
@@ -128,12 +128,12 @@ public final class EtcdReader implements Closeable {
         try {
             return file.visit(bucket, visitor);
         } catch (CorruptBoltException e) {
-            throw damaged(e);
+            throw corrupt(e);
         }
     }
 
-    private static DamagedBackupException damaged(CorruptBoltException damage) {
-        return new DamagedBackupException(String.valueOf(damage.getMessage()));
+    private static DamagedBackupException corrupt(CorruptBoltException cause) {
+        return new DamagedBackupException(String.valueOf(cause.getMessage()));
     }
 
     @Override

@@ -60,13 +60,13 @@ public final class EtcdSnapshot {
     }
 
     /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code pace}. */
-    public static void write(Path data, Path file, Throttle pace) throws IOException {
+    public static void write(Path data, Path file, Throttle throttle) throws IOException {
         make(file, unfinished -> {
             try (StoreFileReader store = StoreFileReader.open(DataDirectory.checkedAbsolutePath(data));
                     BoltWriter database = BoltWriter.open(unfinished)) {
-                EtcdWriter.write(store, database, pace);
+                EtcdWriter.write(store, database, throttle);
             }
-            EtcdHash.append(unfinished, pace);
+            EtcdHash.append(unfinished, throttle);
         });
     }
 

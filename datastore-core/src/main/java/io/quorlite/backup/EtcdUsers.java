@@ -117,7 +117,7 @@ final class EtcdUsers {
         ProtoReader fields = new ProtoReader(message);
         String name = "";
         String password = "";
-        boolean without = false;
+        boolean noPassword = false;
         List<String> roles = new ArrayList<>();
         for (int field = fields.next(); field != 0; field = fields.next()) {
             switch (field) {
@@ -125,11 +125,11 @@ final class EtcdUsers {
                 case 2 -> password = text(Bytes.wrap(fields.bytes()));
                 case 3 -> roles.add(text(Bytes.wrap(fields.bytes())));
                 // protobuf encodes no_password only if it is true
-                case 4 -> without = new ProtoReader(fields.bytes()).next() == 1;
+                case 4 -> noPassword = new ProtoReader(fields.bytes()).next() == 1;
                 default -> {}
             }
         }
-        apply(AuthChange.addUser(name, without ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
+        apply(AuthChange.addUser(name, noPassword ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
         for (String role : roles) {
             apply(AuthChange.grantRole(name, role));
         }

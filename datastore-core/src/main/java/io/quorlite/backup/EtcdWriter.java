@@ -24,12 +24,12 @@ final class EtcdWriter {
 
     private EtcdWriter() {}
 
-    static void write(StoreFileReader store, BoltWriter database, Throttle pace) throws IOException {
+    static void write(StoreFileReader store, BoltWriter database, Throttle throttle) throws IOException {
         database.begin("alarm"); // etcd fails if a bucket is missing
         EtcdUsers.write(AuthState.of(store.records()), database);
         database.begin("cluster");
         database.begin("key");
-        history(store, database, pace);
+        history(store, database, throttle);
         database.begin("lease");
         List<Lease> leases = new ArrayList<>(store.leases());
         leases.sort(Comparator.comparing(Lease::id, Long::compareUnsigned));
@@ -48,12 +48,12 @@ final class EtcdWriter {
      * a restore, adds an empty placeholder record at that revision, because {@code etcdutl} bumps the revision starting
      * from the last record.
      */
-    private static void history(StoreFileReader store, BoltWriter database, Throttle pace) throws IOException {
+    private static void history(StoreFileReader store, BoltWriter database, Throttle throttle) throws IOException {
         long[] last = {1};
         store.history((revision, kv) -> {
             database.put(EtcdRecords.revision(revision, kv.isTombstone()), EtcdRecords.keyValue(kv));
             last[0] = revision.main();
-            pace.step();
+            throttle.step();
         });
         long newest = store.position().revision();
         if (last[0] < newest) {

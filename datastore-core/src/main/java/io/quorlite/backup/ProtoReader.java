@@ -35,11 +35,11 @@ final class ProtoReader {
             case BYTES -> length = lengthOf(varint());
             case FIXED_64 -> length = lengthOf(Long.BYTES);
             case FIXED_32 -> length = lengthOf(Integer.BYTES);
-            default -> throw damaged();
+            default -> throw corrupt();
         }
         int field = (int) (tag >>> 3);
         if (field <= 0) {
-            throw damaged();
+            throw corrupt();
         }
         return field;
     }
@@ -60,13 +60,13 @@ final class ProtoReader {
 
     private void require(int expected) throws DamagedBackupException {
         if (kind != expected) {
-            throw damaged();
+            throw corrupt();
         }
     }
 
     private int lengthOf(long claimed) throws DamagedBackupException {
         if (claimed < 0 || claimed > message.length - position) {
-            throw damaged();
+            throw corrupt();
         }
         return (int) claimed;
     }
@@ -80,10 +80,10 @@ final class ProtoReader {
                 return value;
             }
         }
-        throw damaged();
+        throw corrupt();
     }
 
-    private static DamagedBackupException damaged() {
+    private static DamagedBackupException corrupt() {
         return new DamagedBackupException("the etcd snapshot contains a malformed protobuf record");
     }
 }

@@ -41,9 +41,9 @@ final class SnapshotSqlFiles implements Closeable {
     /**
      * Extracts the SQL databases appended to the snapshot {@code copy}, and truncates that file to the key-value store.
      */
-    static SnapshotSqlFiles of(Path copy, Throttle pace) throws IOException {
+    static SnapshotSqlFiles of(Path copy, Throttle throttle) throws IOException {
         SnapshotSqlFiles databases = new SnapshotSqlFiles(copy, true);
-        boolean whole = false;
+        boolean complete = false;
         try {
             if (!databases.files.isEmpty()) {
                 Bundle bundle = Bundle.read(copy, DatabaseCopies.length(copy), Files.size(copy));
@@ -52,12 +52,12 @@ final class SnapshotSqlFiles implements Closeable {
                         databases.leaveOut(id);
                     }
                 }
-                bundle.unpack(copy, id -> databases.file(Long.parseUnsignedLong(id, 16)), pace::step);
+                bundle.unpack(copy, id -> databases.file(Long.parseUnsignedLong(id, 16)), throttle::step);
             }
-            whole = true;
+            complete = true;
             return databases;
         } finally {
-            if (!whole) {
+            if (!complete) {
                 databases.close();
             }
         }
@@ -76,12 +76,12 @@ final class SnapshotSqlFiles implements Closeable {
             return databases;
         }
         databases.files.replaceAll((id, beside) -> DatabaseFiles.sqlFile(directory, id));
-        SortedMap<Long, Long> rounds = DatabaseBackup.commitGroupCounts(StoreFile.records(copy));
+        SortedMap<Long, Long> commitGroupCounts = DatabaseBackup.commitGroupCounts(StoreFile.records(copy));
         for (Map.Entry<Long, Path> each : Map.copyOf(databases.files).entrySet()) {
             if (Files.exists(each.getValue())) {
                 continue;
             }
-            if (rounds.getOrDefault(each.getKey(), 0L) > 0) {
+            if (commitGroupCounts.getOrDefault(each.getKey(), 0L) > 0) {
                 databases.leaveOut(each.getKey());
             } else {
                 SqlFile.create(each.getValue());
@@ -121,21 +121,21 @@ final class SnapshotSqlFiles implements Closeable {
      * (transactions that share one log entry) each database has applied.
      */
     SortedMap<Long, Long> detach() throws IOException {
-        TreeMap<Long, Long> rounds = new TreeMap<>();
+        TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();
         for (Map.Entry<Long, Path> each : files.entrySet()) {
-            rounds.put(each.getKey(), SqlFile.detach(each.getValue()));
+            commitGroupCounts.put(each.getKey(), SqlFile.detach(each.getValue()));
         }
-        return rounds;
+        return commitGroupCounts;
     }
 
-    void appendTo(Path backup, Throttle pace) throws IOException {
+    void appendTo(Path backup, Throttle throttle) throws IOException {
         if (files.isEmpty()) {
             return;
         }
         try (BundleWriter writer = new BundleWriter(backup)) {
             for (Map.Entry<Long, Path> each : files.entrySet()) {
                 try (InputStream content = Files.newInputStream(each.getValue())) {
-                    writer.add(Long.toHexString(each.getKey()), content, pace::step);
+                    writer.add(Long.toHexString(each.getKey()), content, throttle::step);
                 }
                 if (temporary) {
                     Files.delete(each.getValue()); // the next database may need the disk space

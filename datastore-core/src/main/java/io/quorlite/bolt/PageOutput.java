@@ -69,16 +69,16 @@ final class PageOutput implements Closeable {
     private void writeElementHeaders(int kind, List<TreeWriter.Element> elements) throws IOException {
         int position = elements.size() * BoltPage.ELEMENT_LENGTH;
         for (TreeWriter.Element element : elements) {
-            ByteBuffer said = ByteBuffer.allocate(BoltPage.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer elementHeader = ByteBuffer.allocate(BoltPage.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
             if (kind == BoltPage.BRANCH) {
-                said.putInt(position).putInt(element.key().length).putLong(element.number());
+                elementHeader.putInt(position).putInt(element.key().length).putLong(element.number());
             } else {
-                said.putInt((int) element.number())
+                elementHeader.putInt((int) element.number())
                         .putInt(position)
                         .putInt(element.key().length)
                         .putInt(element.value().length);
             }
-            write(said.array());
+            write(elementHeader.array());
             position += element.bytes() - 2 * BoltPage.ELEMENT_LENGTH;
         }
     }

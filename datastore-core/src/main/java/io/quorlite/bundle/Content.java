@@ -15,13 +15,13 @@ final class Content {
      *
      * @throws CorruptBundleException after the last chunk, if the checksum does not match
      */
-    static void read(FileChannel channel, long offset, Part part, Consumer<ByteBuffer> pieces) throws IOException {
+    static void read(FileChannel channel, long offset, Part part, Consumer<ByteBuffer> chunks) throws IOException {
         CRC32C crc = new CRC32C();
         for (long done = 0; done < part.length(); ) {
             int length = (int) Math.min(Bundle.BUFFER_BYTES, part.length() - done);
-            ByteBuffer piece = Bundle.read(channel, offset + done, length);
-            crc.update(piece.array(), 0, length);
-            pieces.accept(piece);
+            ByteBuffer chunk = Bundle.read(channel, offset + done, length);
+            crc.update(chunk.array(), 0, length);
+            chunks.accept(chunk);
             done += length;
         }
         if ((int) crc.getValue() != part.crc()) {

@@ -47,7 +47,7 @@ public final class CommandCodec {
     private static final int IN_TERM = 7;
     private static final int SYSTEM_WRITE = 8;
     private static final int RESTORE_STEP = 9;
-    private static final int BY = 10;
+    private static final int AUTHENTICATED = 10;
     private static final int LOGIN = 11;
     private static final int COMMIT_GROUP = 12;
 
@@ -123,7 +123,7 @@ public final class CommandCodec {
             out.octet(RESTORE_STEP);
             RestoreStepCodec.write(out, step);
         } else if (command instanceof Command.Authenticated by) {
-            out.octet(BY);
+            out.octet(AUTHENTICATED);
             writeCaller(out, by.caller());
             writeCommand(out, by.command());
         } else if (command instanceof Command.Login login) {
@@ -131,9 +131,9 @@ public final class CommandCodec {
             out.bytes(Bytes.utf8(login.user()));
             out.number(login.since());
             out.bytes(login.token());
-        } else if (command instanceof CommitGroup round) {
+        } else if (command instanceof CommitGroup group) {
             out.octet(COMMIT_GROUP);
-            CommitGroupCodec.write(out, round);
+            CommitGroupCodec.write(out, group);
         } else if (command instanceof Command.InTerm bound) {
             out.octet(IN_TERM);
             out.number(bound.term());
@@ -182,12 +182,12 @@ public final class CommandCodec {
         int kind = in.octet();
         return switch (kind) {
             case IN_TERM -> new Command.InTerm(in.number(), readPlain(in, in.octet()));
-            case BY -> readBy(in);
+            case AUTHENTICATED -> readAuthenticated(in);
             default -> readPlain(in, kind);
         };
     }
 
-    private static Command readBy(ByteReader in) {
+    private static Command readAuthenticated(ByteReader in) {
         int kind = in.octet();
         Caller caller = switch (kind) {
             case HOST -> Caller.HOST;

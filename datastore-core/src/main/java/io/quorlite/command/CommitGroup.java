@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the previous commit group's sequence number plus one
  * @param baseHash the running hash of all statement results before this group
  * @param resultHash the running hash including this group's results
- * @param alone whether the group is a single transaction whose commit can fail, because constraints are checked at
+ * @param singleTransaction whether the group is a single transaction whose commit can fail, because constraints are checked at
  *     commit
- * @param withoutKeys whether foreign key checks and actions are disabled for the group
+ * @param foreignKeysOff whether foreign key checks and actions are disabled for the group
  * @param timeMillis the leader's clock when the group began
  */
 public record CommitGroup(
@@ -22,8 +22,8 @@ public record CommitGroup(
         long sequence,
         long baseHash,
         long resultHash,
-        boolean alone,
-        boolean withoutKeys,
+        boolean singleTransaction,
+        boolean foreignKeysOff,
         long timeMillis,
         List<SqlTransaction> transactions)
         implements Command {
@@ -39,8 +39,8 @@ public record CommitGroup(
      * @return null if the command is not a commit group, or is valid only in another term
      */
     public static @Nullable CommitGroup in(Command command, long term) {
-        Command free = command instanceof InTerm bound && bound.term() == term ? bound.command() : command;
-        return free instanceof CommitGroup round ? round : null;
+        Command unwrapped = command instanceof InTerm bound && bound.term() == term ? bound.command() : command;
+        return unwrapped instanceof CommitGroup group ? group : null;
     }
 
     /**

@@ -45,20 +45,20 @@ final class CommitGroupCodec {
 
     private CommitGroupCodec() {}
 
-    static void write(ByteWriter out, CommitGroup round) {
+    static void write(ByteWriter out, CommitGroup group) {
         out.octet(FORMAT);
-        out.number(round.database());
-        out.number(round.sequence());
-        out.fixedLong(round.baseHash());
-        out.fixedLong(round.resultHash());
-        out.octet((round.alone() ? ALONE : 0) | (round.withoutKeys() ? FOREIGN_KEYS_OFF : 0));
-        out.fixedLong(round.timeMillis());
+        out.number(group.database());
+        out.number(group.sequence());
+        out.fixedLong(group.baseHash());
+        out.fixedLong(group.resultHash());
+        out.octet((group.singleTransaction() ? ALONE : 0) | (group.foreignKeysOff() ? FOREIGN_KEYS_OFF : 0));
+        out.fixedLong(group.timeMillis());
         List<String> inOrder = new ArrayList<>();
-        Map<String, Integer> texts = texts(round, inOrder);
+        Map<String, Integer> texts = texts(group, inOrder);
         out.number(inOrder.size());
         inOrder.forEach(text -> out.bytes(Bytes.utf8(text)));
-        out.number(round.transactions().size());
-        for (SqlTransaction transaction : round.transactions()) {
+        out.number(group.transactions().size());
+        for (SqlTransaction transaction : group.transactions()) {
             out.fixedLong(transaction.seed());
             out.number(transaction.statements().size());
             for (SqlStatement statement : transaction.statements()) {
@@ -71,9 +71,9 @@ final class CommitGroupCodec {
      * Numbers the distinct SQL strings of a commit group, so that each is encoded only once. Returns a map from SQL
      * string to number, and appends the strings to {@code inOrder} in that order.
      */
-    private static Map<String, Integer> texts(CommitGroup round, List<String> inOrder) {
+    private static Map<String, Integer> texts(CommitGroup group, List<String> inOrder) {
         Map<String, Integer> numbers = new TreeMap<>();
-        for (SqlTransaction transaction : round.transactions()) {
+        for (SqlTransaction transaction : group.transactions()) {
             for (SqlStatement statement : transaction.statements()) {
                 if (numbers.putIfAbsent(statement.text(), inOrder.size()) == null) {
                     inOrder.add(statement.text());
@@ -84,15 +84,15 @@ final class CommitGroupCodec {
     }
 
     private static void write(ByteWriter out, SqlStatement statement, int text) {
-        SessionState memory = statement.memory();
+        SessionState sessionState = statement.sessionState();
         out.number(text);
         out.signedNumber(statement.delayMillis());
-        out.number((statement.counts() ? COUNTS : 0)
-                | (memory == null ? 0 : HAS_SESSION_STATE)
-                | statement.timeless() << TIMELESS_SHIFT);
-        if (memory != null) {
-            out.signedNumber(memory.lastRowid());
-            out.number(memory.changes());
+        out.number((statement.countsChanges() ? COUNTS : 0)
+                | (sessionState == null ? 0 : HAS_SESSION_STATE)
+                | statement.clockFreeFunctions() << TIMELESS_SHIFT);
+        if (sessionState != null) {
+            out.signedNumber(sessionState.lastRowid());
+            out.number(sessionState.changes());
         }
         out.number(statement.resultCode());
         out.number(statement.parameters().size());
@@ -164,14 +164,14 @@ final class CommitGroupCodec {
         }
         long delayMillis = in.signedNumber();
         int flags = smallNumber(in);
-        SessionState memory = readSessionState(in, flags);
+        SessionState sessionState = readSessionState(in, flags);
         int resultCode = smallNumber(in);
         return new SqlStatement(
                 texts.get((int) text),
                 delayMillis,
                 (flags & COUNTS) != 0,
                 flags >>> TIMELESS_SHIFT,
-                memory,
+                sessionState,
                 resultCode,
                 readList(in, CommitGroupCodec::readValue));
     }

@@ -27,10 +27,10 @@ final class RestoreStepCodec {
         if (step instanceof RestoreStep.Begin begin) {
             writeHead(out, BEGIN, step);
             out.number(begin.bytes());
-        } else if (step instanceof RestoreStep.Chunk piece) {
+        } else if (step instanceof RestoreStep.Chunk chunk) {
             writeHead(out, CHUNK, step);
-            out.number(piece.offset());
-            out.bytes(piece.data());
+            out.number(chunk.offset());
+            out.bytes(chunk.data());
         } else if (step instanceof RestoreStep.Load load) {
             writeHead(out, LOAD, step);
             out.fixedLong(load.hash());

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delayMillis the current time that the statement sees, as an offset from {@link CommitGroup#timeMillis};
  *     negative if the client issued the statement before its commit group began
- * @param counts whether the number of changed rows is part of the result
- * @param timeless a bit mask of the SQL functions that must not read the current time in this statement
- * @param memory the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement; null if
+ * @param countsChanges whether the number of changed rows is part of the result
+ * @param clockFreeFunctions a bit mask of the SQL functions that must not read the current time in this statement
+ * @param sessionState the values of {@code last_insert_rowid()} and {@code changes()} at the start of the statement; null if
  *     the statement does not use them
  * @param resultCode SQLite's result code, 0 on success. A failed statement may still have changed rows.
  */
 public record SqlStatement(
         String text,
         long delayMillis,
-        boolean counts,
-        int timeless,
-        @Nullable SessionState memory,
+        boolean countsChanges,
+        int clockFreeFunctions,
+        @Nullable SessionState sessionState,
         int resultCode,
         List<SqlValue> parameters) {
     public SqlStatement {
@@ -55,7 +55,7 @@ public record SqlStatement(
 
     /** Returns a copy of this statement with the given SQLite result code. */
     public SqlStatement failedWith(int code) {
-        return new SqlStatement(text, delayMillis, counts, timeless, memory, code, parameters);
+        return new SqlStatement(text, delayMillis, countsChanges, clockFreeFunctions, sessionState, code, parameters);
     }
 
     /**

@@ -48,7 +48,7 @@ public final class Accounts {
     public CompletableFuture<Void> change(AuthChange change) {
         return ExceptionMapper.translated(version.reaches(0, 2)
                 .thenCompose(reached -> reached
-                        ? changes.make(() -> attempt(change))
+                        ? changes.submit(() -> attempt(change))
                         : CompletableFuture.failedFuture(notFinalized())));
     }
 
@@ -106,11 +106,11 @@ public final class Accounts {
                 && now.rolesOf(self.name()).contains(role);
     }
 
-    private <T> CompletableFuture<T> read(Consumer<AuthState> need, Function<AuthState, T> answer) {
+    private <T> CompletableFuture<T> read(Consumer<AuthState> authorize, Function<AuthState, T> query) {
         return ExceptionMapper.translated(records.sync().thenApply(synced -> {
             AuthState now = auth.get();
-            need.accept(now);
-            return answer.apply(now);
+            authorize.accept(now);
+            return query.apply(now);
         }));
     }
 }

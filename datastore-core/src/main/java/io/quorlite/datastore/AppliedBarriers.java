@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 final class AppliedBarriers {
     private final Replication replication;
     private final AppliedIndex applied;
-    private final LeaderRetries attempts;
+    private final LeaderRetries retries;
 
-    AppliedBarriers(Replication replication, AppliedIndex applied, LeaderRetries attempts) {
+    AppliedBarriers(Replication replication, AppliedIndex applied, LeaderRetries retries) {
         this.replication = replication;
         this.applied = applied;
-        this.attempts = attempts;
+        this.retries = retries;
     }
 
     /**
@@ -23,7 +23,7 @@ final class AppliedBarriers {
      * leader, until the request timeout.
      */
     CompletableFuture<Void> pass() {
-        return attempts.call(this::passOnce);
+        return retries.call(this::passOnce);
     }
 
     /**
@@ -31,7 +31,7 @@ final class AppliedBarriers {
      * index that it waited for. Retries while there is no leader.
      */
     CompletableFuture<Long> passIndex() {
-        return attempts.call(() -> replication
+        return retries.call(() -> replication
                 .readBarrier()
                 .thenCompose(index -> applied.reached(index).thenApply(reached -> index)));
     }

@@ -46,9 +46,9 @@ final class AppliedIndex {
             if (index <= applied.index) {
                 return CompletableFuture.completedFuture(null);
             }
-            DatastoreException refusal = stopped != null ? stopped : paused;
-            if (refusal != null) {
-                return CompletableFuture.failedFuture(refusal);
+            DatastoreException failure = stopped != null ? stopped : paused;
+            if (failure != null) {
+                return CompletableFuture.failedFuture(failure);
             }
             Waiter waiter = new Waiter(index, new CompletableFuture<>());
             waiters.add(waiter);

@@ -33,7 +33,7 @@ final class ApplyBatch implements StoreState.Batch {
     private final Iterator<CommittedEntry> entries;
     private final Predicate<RequestId> awaited;
     private final WatchHub hub;
-    private final ApplyMetrics counts;
+    private final ApplyMetrics metrics;
     private final HashTrail trail;
     private final long resultBytesMax;
     private final List<EntryResults> entryResults = new ArrayList<>();
@@ -58,13 +58,13 @@ final class ApplyBatch implements StoreState.Batch {
             Iterator<CommittedEntry> entries,
             Predicate<RequestId> awaited,
             WatchHub hub,
-            ApplyMetrics counts,
+            ApplyMetrics metrics,
             HashTrail trail,
             long resultBytesMax) {
         this.entries = entries;
         this.awaited = awaited;
         this.hub = hub;
-        this.counts = counts;
+        this.metrics = metrics;
         this.trail = trail;
         this.resultBytesMax = resultBytesMax;
     }
@@ -79,7 +79,7 @@ final class ApplyBatch implements StoreState.Batch {
      * A commit group (SQL transactions that share one log entry), with its approximate size in bytes and the index and
      * term of that entry.
      */
-    record OrderedCommitGroup(CommitGroup round, long bytes, long index, long term) {}
+    record OrderedCommitGroup(CommitGroup group, long bytes, long index, long term) {}
 
     @Override
     public void write(Store store, KvStateMachine machine) {
@@ -97,7 +97,7 @@ final class ApplyBatch implements StoreState.Batch {
         lastTerm = entry.term();
         long begunNanos = System.nanoTime();
         store.commit(entry.index(), entry.term(), machine.stateHash(), () -> {
-            counts.committed(System.nanoTime() - begunNanos);
+            metrics.committed(System.nanoTime() - begunNanos);
             if (machine.publishAuth()) {
                 hub.rightsChanged(); // before publishing, so that unauthorized watches get no events
             }
@@ -107,20 +107,20 @@ final class ApplyBatch implements StoreState.Batch {
 
     private void apply(CommittedEntry entry, KvStateMachine machine, EventBatch events) {
         List<Proposal> proposals = entry.data().length == 0 ? List.of() : CommandCodec.decode(entry.data());
-        List<Proposal> own = new ArrayList<>();
+        List<Proposal> awaitedProposals = new ArrayList<>();
         List<Outcome> results = new ArrayList<>();
         ResultMemory memory = new ResultMemory(resultBytesMax);
         for (Proposal proposal : proposals) {
             boolean isAwaited = awaited.test(proposal.id());
             ResultMemory.Budget budget = isAwaited ? memory.open() : ResultMemory.discarding();
             Outcome outcome = machine.apply(proposal.command(), entry.term(), budget);
-            counts.applied(outcome);
+            metrics.applied(outcome);
             events.add(outcome.events());
             loading |= outcome instanceof Outcome.Loading;
             producedBytes += OutcomeSize.ofEvents(outcome);
             if (outcome instanceof Outcome.CommitGroupOrdered ordered) {
-                long bytes = CommandCost.bytes(ordered.round());
-                commitGroups.add(new OrderedCommitGroup(ordered.round(), bytes, entry.index(), entry.term()));
+                long bytes = CommandCost.bytes(ordered.group());
+                commitGroups.add(new OrderedCommitGroup(ordered.group(), bytes, entry.index(), entry.term()));
                 producedBytes += bytes;
             }
             if (isAwaited) {
@@ -130,7 +130,7 @@ final class ApplyBatch implements StoreState.Batch {
                     result = new Outcome.ResultDropped(
                             written.result().revision(), written.result().succeeded());
                 }
-                own.add(proposal);
+                awaitedProposals.add(proposal);
                 results.add(result);
                 producedBytes += OutcomeSize.ofResults(result);
             }
@@ -138,7 +138,7 @@ final class ApplyBatch implements StoreState.Batch {
                 nonWriteOutcomes.add(outcome);
             }
         }
-        entryResults.add(new EntryResults(entry.term(), own, results));
+        entryResults.add(new EntryResults(entry.term(), awaitedProposals, results));
     }
 
     long lastIndex() {
@@ -186,7 +186,7 @@ final class ApplyBatch implements StoreState.Batch {
         return changesDatabases;
     }
 
-    boolean changesRecords() {
+    boolean changesSystemRecords() {
         return nonWriteOutcomes.stream()
                 .anyMatch(outcome -> outcome instanceof Outcome.SystemWritten written && written.applied());
     }

@@ -29,13 +29,13 @@ final class AuthenticatedProposer {
     }
 
     CompletableFuture<Outcome> propose(Caller caller, Command command) {
-        boolean matters = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
-        if (matters && caller instanceof Caller.Nobody) {
+        boolean needsIdentity = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
+        if (needsIdentity && caller instanceof Caller.Nobody) {
             return CompletableFuture.failedFuture(new AuthException(
                     AuthException.Kind.USER_NAME_EMPTY,
                     "authentication is enabled, and the caller is not authenticated"));
         }
-        if (matters) {
+        if (needsIdentity) {
             return proposer.proposeForClient(new Command.Authenticated(caller, command));
         }
         CompletableFuture<Outcome> proposed = proposer.proposeForClient(command);

@@ -36,33 +36,33 @@ final class BackupCalls {
 
     private final DataDirectory directory;
     private final StoreState state;
-    private final StoreSnapshots copies;
+    private final StoreSnapshots snapshots;
     private final DiskSpace disk;
     private final ReadPath reads;
     private final InstantSource clock;
     private final ReentrantLock inProgress = new ReentrantLock();
-    private final BackupDownloads sent;
+    private final BackupDownloads downloads;
 
     BackupCalls(
             DataDirectory directory,
             StoreState state,
-            StoreSnapshots copies,
+            StoreSnapshots snapshots,
             DiskSpace disk,
             ReadPath reads,
             InstantSource clock,
             LongSupplier nanoClock) {
         this.directory = directory;
         this.state = state;
-        this.copies = copies;
+        this.snapshots = snapshots;
         this.disk = disk;
         this.reads = reads;
         this.clock = clock;
-        this.sent = new BackupDownloads(directory.staging(), nanoClock);
+        this.downloads = new BackupDownloads(directory.staging(), nanoClock);
     }
 
     /** Reclaims the disk space of backup downloads whose client has stopped reading. Call it periodically. */
     void closeStalledDownloads() {
-        sent.closeOverdue();
+        downloads.closeOverdue();
     }
 
     /**
@@ -70,12 +70,12 @@ final class BackupCalls {
      * its disk space.
      */
     FileChannel open(Set<String> without) throws IOException {
-        return sent.open(file -> write(file, without));
+        return downloads.open(file -> write(file, without));
     }
 
     /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
     FileChannel openForEtcd() throws IOException {
-        return sent.open(file -> write(file, copy -> {
+        return downloads.open(file -> write(file, copy -> {
             var unused = state.copyTo(copy);
             EtcdSnapshot.write(copy, file, throttle());
             return file;
@@ -89,10 +89,10 @@ final class BackupCalls {
      */
     Backup write(Path file, Set<String> without) throws IOException {
         return write(file, copy -> {
-            StorePosition position = copies.copyTo(copy, without).position();
-            Throttle pace = throttle();
+            StorePosition position = snapshots.copyTo(copy, without).position();
+            Throttle throttle = throttle();
             return BackupFile.write(
-                    copy, file, describe(position, StoreFile.hash(copy, pace).hash()), pace);
+                    copy, file, describe(position, StoreFile.hash(copy, throttle).hash()), throttle);
         });
     }
 
@@ -105,7 +105,7 @@ final class BackupCalls {
         T write(Path copy) throws IOException;
     }
 
-    private <T> T write(Path file, Format<T> form) throws IOException {
+    private <T> T write(Path file, Format<T> format) throws IOException {
         if (!inProgress.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another backup is in progress; retry after it has finished");
         }
@@ -116,7 +116,7 @@ final class BackupCalls {
             requireSpace(file);
             catchUp();
             Files.deleteIfExists(copy);
-            return form.write(copy);
+            return format.write(copy);
         } finally {
             Files.deleteIfExists(copy);
             inProgress.unlock();
@@ -150,10 +150,10 @@ final class BackupCalls {
     private void requireSpace(Path file) throws IOException {
         DatabaseSize size = state.size();
         Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        boolean beside = Files.getFileStore(target).equals(Files.getFileStore(directory.staging()));
-        long databases = copies.databaseBytes();
-        long bytes = size.totalBytes() + databases + (beside ? size.inUseBytes() + databases : 0);
-        if (!disk.canLend(bytes)) {
+        boolean sameFileSystem = Files.getFileStore(target).equals(Files.getFileStore(directory.staging()));
+        long databases = snapshots.databaseBytes();
+        long bytes = size.totalBytes() + databases + (sameFileSystem ? size.inUseBytes() + databases : 0);
+        if (!disk.hasTemporarySpace(bytes)) {
             throw new InsufficientSpaceException("not enough disk space for a backup: it temporarily needs " + bytes
                     + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
         }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BackupDownloads {
     /** The limit on concurrent downloads, each of which occupies disk space until it finishes. */
-    private static final int AT_ONCE_MAX = 2;
+    private static final int CONCURRENT_DOWNLOADS_MAX = 2;
 
     /**
      * The minimum download rate. A download is aborted after {@link #GRACE_SECONDS} plus the time that its file takes
@@ -36,8 +36,8 @@ final class BackupDownloads {
     private final Path staging;
     private final LongSupplier nanoClock;
     // guarded by this; the code that streams a file to its client closes the channel
-    private final List<Download> sent = new ArrayList<>();
-    private int making; // guarded by this
+    private final List<Download> downloads = new ArrayList<>();
+    private int beingCreated; // guarded by this
 
     private record Download(FileChannel file, long endNanos) {}
 
@@ -58,16 +58,16 @@ final class BackupDownloads {
     FileChannel open(Content content) throws IOException {
         begin();
         Path file = staging.resolve("backup-" + UUID.randomUUID());
-        Download made = null;
+        Download download = null;
         try {
             content.write(file);
             long seconds = GRACE_SECONDS + Files.size(file) / BYTES_PER_SECOND_MIN;
-            made = new Download(
+            download = new Download(
                     FileChannel.open(file, StandardOpenOption.READ),
                     nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(seconds));
-            return made.file();
+            return download.file();
         } finally {
-            end(made);
+            end(download);
             Files.deleteIfExists(file);
         }
     }
@@ -87,27 +87,27 @@ final class BackupDownloads {
     private synchronized List<Download> overdue() {
         forgetClosed();
         long now = nanoClock.getAsLong();
-        return sent.stream().filter(file -> now - file.endNanos() > 0).toList();
+        return downloads.stream().filter(file -> now - file.endNanos() > 0).toList();
     }
 
     private synchronized void begin() {
         forgetClosed();
-        if (sent.size() + making >= AT_ONCE_MAX) {
+        if (downloads.size() + beingCreated >= CONCURRENT_DOWNLOADS_MAX) {
             throw new DatastoreException(
                     Kind.OVERLOADED,
-                    "the limit of " + AT_ONCE_MAX + " concurrent downloads is reached; retry after one has finished");
+                    "the limit of " + CONCURRENT_DOWNLOADS_MAX + " concurrent downloads is reached; retry after one has finished");
         }
-        making++;
+        beingCreated++;
     }
 
-    private synchronized void end(@Nullable Download made) {
-        making--;
-        if (made != null) {
-            sent.add(made);
+    private synchronized void end(@Nullable Download download) {
+        beingCreated--;
+        if (download != null) {
+            downloads.add(download);
         }
     }
 
     private void forgetClosed() {
-        sent.removeIf(one -> !one.file().isOpen());
+        downloads.removeIf(download -> !download.file().isOpen());
     }
 }

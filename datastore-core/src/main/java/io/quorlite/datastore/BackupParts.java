@@ -11,14 +11,14 @@ import java.util.function.LongSupplier;
 /**
  * The components for creating and restoring backups.
  *
- * @param formerData saves the data that an online restore replaced as a backup file
+ * @param preRestoreData saves the data that an online restore replaced as a backup file
  * @param abandoned cleans up online restores whose backup upload has stalled
  */
-record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls restores, AbandonedRestore abandoned) {
+record BackupParts(BackupCalls calls, PreRestoreData preRestoreData, RestoreCalls restores, AbandonedRestore abandoned) {
     static BackupParts of(
             DataDirectory directory,
             StoreState state,
-            StoreSnapshots copies,
+            StoreSnapshots snapshots,
             LogParts log,
             ReadPath reads,
             SystemCalls records,
@@ -27,20 +27,20 @@ record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls re
             NodeThreads threads,
             LongSupplier nanoClock) {
         BackupCalls calls =
-                new BackupCalls(directory, state, copies, health.disk(), reads, InstantSource.system(), nanoClock);
-        RestorePreflight rollCall = new RestorePreflight(
-                log.replication(), records, backup -> restoreBlocker(backup, state, copies, health), threads.timer());
-        records.listen(rollCall::changed);
+                new BackupCalls(directory, state, snapshots, health.disk(), reads, InstantSource.system(), nanoClock);
+        RestorePreflight preflight = new RestorePreflight(
+                log.replication(), records, backup -> restoreBlocker(backup, state, snapshots, health), threads.timer());
+        records.listen(preflight::changed);
         return new BackupParts(
                 calls,
-                new PreRestoreData(directory.database(), calls, threads.formerData()),
+                new PreRestoreData(directory.database(), calls, threads.preRestoreData()),
                 new RestoreCalls(
                         directory.staging(),
                         log.replication(),
                         log.proposer(),
                         state,
                         reads,
-                        rollCall,
+                        preflight,
                         version,
                         health::diskSpaceError),
                 new AbandonedRestore(
@@ -54,7 +54,7 @@ record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls re
 
     /** Returns the reason why this member cannot restore the backup, or an empty string if it can. */
     private static String restoreBlocker(
-            RestorePreflight.Request backup, StoreState state, StoreSnapshots copies, HealthParts health) {
+            RestorePreflight.Request backup, StoreState state, StoreSnapshots snapshots, HealthParts health) {
         long bytes = backup.bytes();
         if (!StoreFile.knowsSchema(backup.schema())) {
             return "runs a version that cannot read this backup";
@@ -70,8 +70,8 @@ record BackupParts(BackupCalls calls, PreRestoreData formerData, RestoreCalls re
                     + HeapLimits.heapFor(backup.indexBytes()) + " or more";
         }
         // The backup is stored three times (Raft log, staging tables, new database), and the old data becomes a backup.
-        long needed = 3 * bytes + state.size().inUseBytes() + copies.databaseBytes();
-        return health.disk().canLend(needed)
+        long needed = 3 * bytes + state.size().inUseBytes() + snapshots.databaseBytes();
+        return health.disk().hasTemporarySpace(needed)
                 ? ""
                 : "has " + health.disk().status().freeBytes()
                         + " bytes of free disk space, too little for a restore that temporarily needs " + needed

@@ -31,9 +31,9 @@ record CallerWatches(Caller caller, Supplier<AuthState> auth) implements WatchRi
         return refusal(Rights::requireUser);
     }
 
-    private @Nullable RuntimeException refusal(Consumer<Rights> need) {
+    private @Nullable RuntimeException refusal(Consumer<Rights> authorize) {
         try {
-            need.accept(auth.get().rights(caller));
+            authorize.accept(auth.get().rights(caller));
             return null;
         } catch (AuthException denied) {
             return denied;

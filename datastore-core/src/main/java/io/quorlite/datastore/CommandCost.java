@@ -33,16 +33,16 @@ final class CommandCost {
         if (command instanceof Command.Write write) {
             return saturated(bytes(write.txn(), OVERHEAD_BYTES));
         }
-        if (command instanceof Command.Authenticated by) {
-            long name = by.caller() instanceof Caller.User user ? bytes(user.name()) : 0;
-            return saturated(OVERHEAD_BYTES + name + bytes(by.command()));
+        if (command instanceof Command.Authenticated authenticated) {
+            long name = authenticated.caller() instanceof Caller.User user ? bytes(user.name()) : 0;
+            return saturated(OVERHEAD_BYTES + name + bytes(authenticated.command()));
         }
         if (command instanceof Command.Login login) {
             return saturated(
                     OVERHEAD_BYTES + bytes(login.user()) + login.token().length());
         }
-        if (command instanceof Command.InTerm bound) {
-            return saturated(OVERHEAD_BYTES + (long) bytes(bound.command()));
+        if (command instanceof Command.InTerm inTerm) {
+            return saturated(OVERHEAD_BYTES + (long) bytes(inTerm.command()));
         }
         if (command instanceof Command.LeaseCheckpoint checkpoint) {
             return saturated(OVERHEAD_BYTES + 20L * checkpoint.leases().size());
@@ -50,11 +50,11 @@ final class CommandCost {
         if (command instanceof Command.SystemWrite write) {
             return saturated(bytes(write.txn()));
         }
-        if (command instanceof RestoreStep.Chunk piece) {
-            return OVERHEAD_BYTES + piece.data().length();
+        if (command instanceof RestoreStep.Chunk chunk) {
+            return OVERHEAD_BYTES + chunk.data().length();
         }
-        if (command instanceof CommitGroup round) {
-            return saturated(bytes(round));
+        if (command instanceof CommitGroup group) {
+            return saturated(bytes(group));
         }
         return OVERHEAD_BYTES;
     }
@@ -65,8 +65,8 @@ final class CommandCost {
 
     /** Returns the number of operations that the command adds to a log entry; at least 1. */
     static int operations(Command command) {
-        Command asked = command instanceof Command.Authenticated by ? by.command() : command;
-        return asked instanceof Command.Write write ? Math.max(1, operations(write.txn())) : 1;
+        Command unwrapped = command instanceof Command.Authenticated authenticated ? authenticated.command() : command;
+        return unwrapped instanceof Command.Write write ? Math.max(1, operations(write.txn())) : 1;
     }
 
     /**
@@ -123,10 +123,10 @@ final class CommandCost {
         return bytes;
     }
 
-    private static long bytes(CommitGroup round) {
+    private static long bytes(CommitGroup group) {
         Set<String> texts = new HashSet<>(); // each distinct SQL string is encoded once
         long bytes = OVERHEAD_BYTES;
-        for (SqlTransaction transaction : round.transactions()) {
+        for (SqlTransaction transaction : group.transactions()) {
             bytes += SQL_OVERHEAD_BYTES;
             for (SqlStatement statement : transaction.statements()) {
                 bytes += statement.bytes();

@@ -33,10 +33,10 @@ final class CommitGroupProposer implements CommitGroupLog {
     }
 
     @Override
-    public void propose(CommitGroup round, long term, Runnable lost) {
-        var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {
+    public void propose(CommitGroup group, long term, Runnable lost) {
+        var unused = proposer.proposeInTerm(group, term).whenComplete((outcome, failure) -> {
             if (failure != null && ExceptionMapper.of(failure).kind().isOutcomeUnknown()) {
-                proposeAgain(round, term);
+                proposeAgain(group, term);
             } else if (failure != null || outcome instanceof Outcome.WrongTerm) {
                 notifyLost(lost);
             }
@@ -56,18 +56,18 @@ final class CommitGroupProposer implements CommitGroupLog {
      * unknown outcome. The SQL database accepts no writes until one of the proposals is resolved. If both commit, the
      * second is a no-op. A failure of this proposal does not prove that the first one failed.
      */
-    private void proposeAgain(CommitGroup round, long term) {
-        var unused = proposer.proposeInTerm(round, term).whenComplete((outcome, failure) -> {
-            Kind refused = failure == null ? null : ExceptionMapper.of(failure).kind();
-            if (refused != null && refused.isOutcomeUnknown()) {
-                proposeAgain(round, term);
-            } else if (refused == Kind.OVERLOADED || refused == Kind.TIMEOUT) {
-                proposeLater(round, term);
+    private void proposeAgain(CommitGroup group, long term) {
+        var unused = proposer.proposeInTerm(group, term).whenComplete((outcome, failure) -> {
+            Kind failureKind = failure == null ? null : ExceptionMapper.of(failure).kind();
+            if (failureKind != null && failureKind.isOutcomeUnknown()) {
+                proposeAgain(group, term);
+            } else if (failureKind == Kind.OVERLOADED || failureKind == Kind.TIMEOUT) {
+                proposeLater(group, term);
             }
         });
     }
 
-    private void proposeLater(CommitGroup round, long term) {
-        var unused = timer.schedule(() -> proposeAgain(round, term), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    private void proposeLater(CommitGroup group, long term) {
+        var unused = timer.schedule(() -> proposeAgain(group, term), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -31,7 +31,7 @@ final class CompactionSweep {
      * The pause between two deletion steps (slices) while clients are writing, as a multiple of the last step's
      * duration.
      */
-    private static final int PAUSE_SHARE = 29;
+    private static final int PAUSE_FACTOR = 29;
 
     /**
      * The maximum number of revisions that clients write during the pause between two deletion steps (slices). Deletion
@@ -44,7 +44,7 @@ final class CompactionSweep {
      * compaction arrives before the previous one's rows are deleted, so that obsolete rows do not accumulate without
      * limit.
      */
-    private static final int PAUSE_SHARE_BEHIND = 1;
+    private static final int PAUSE_FACTOR_LAGGING = 1;
 
     private static final Logger log = LoggerFactory.getLogger(CompactionSweep.class);
 
@@ -54,7 +54,7 @@ final class CompactionSweep {
     private final List<CompletableFuture<Void>> waiters = new ArrayList<>(); // guarded by this
     private boolean scheduled; // guarded by this
     private boolean again; // guarded by this
-    private boolean behind; // guarded by this
+    private boolean lagging; // guarded by this
     private long revisionSeen; // this and seenNanos are used only by the maintenance thread
     private long seenNanos = System.nanoTime();
 
@@ -69,7 +69,7 @@ final class CompactionSweep {
      * up.
      */
     synchronized void compacted() {
-        behind = scheduled;
+        lagging = scheduled;
         wake();
     }
 
@@ -104,7 +104,7 @@ final class CompactionSweep {
     }
 
     private void slice() {
-        List<CompletableFuture<Void>> told;
+        List<CompletableFuture<Void>> completedWaiters;
         try {
             synchronized (this) {
                 again = false;
@@ -114,12 +114,12 @@ final class CompactionSweep {
             long pauseNanos = pauseNanos(slice);
             synchronized (this) {
                 if (slice.pending || again) {
-                    schedule(behind ? Math.min(pauseNanos, slice.nanos * PAUSE_SHARE_BEHIND) : pauseNanos);
+                    schedule(lagging ? Math.min(pauseNanos, slice.nanos * PAUSE_FACTOR_LAGGING) : pauseNanos);
                     return;
                 }
                 scheduled = false;
-                behind = false;
-                told = List.copyOf(waiters);
+                lagging = false;
+                completedWaiters = List.copyOf(waiters);
                 waiters.clear();
             }
         } catch (DatastoreException stopped) {
@@ -131,7 +131,7 @@ final class CompactionSweep {
             fatal.accept(e);
             return;
         }
-        told.forEach(waiter -> waiter.complete(null));
+        completedWaiters.forEach(waiter -> waiter.complete(null));
     }
 
     private long pauseNanos(Slice slice) {
@@ -140,7 +140,7 @@ final class CompactionSweep {
         long elapsed = now - seenNanos;
         revisionSeen = slice.revision;
         seenNanos = now;
-        return written == 0 ? 0 : Math.min(slice.nanos * PAUSE_SHARE, elapsed / written * REVISIONS_PER_SLICE);
+        return written == 0 ? 0 : Math.min(slice.nanos * PAUSE_FACTOR, elapsed / written * REVISIONS_PER_SLICE);
     }
 
     /**
@@ -155,7 +155,7 @@ final class CompactionSweep {
         @Override
         public void write(Store store, KvStateMachine machine) {
             long start = System.nanoTime(); // measured here to exclude the wait for the write lock
-            pending = store.isCompactionPending() && !store.compactSlice(SLICE_ROWS_MAX);
+            pending = store.isCompactionPending() && !store.compactStep(SLICE_ROWS_MAX);
             nanos = System.nanoTime() - start;
             revision = store.position().revision();
         }

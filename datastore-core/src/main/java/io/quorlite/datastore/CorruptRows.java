@@ -22,11 +22,11 @@ final class CorruptRows {
      * Records a corruption error and returns whether the member may keep running: true if only a row's checksum failed,
      * false if SQLite itself reports the file as corrupt, because a write could then make it worse.
      */
-    boolean isTolerable(CorruptDatabaseException damage) {
-        if (damage.getCause() != null) {
+    boolean isTolerable(CorruptDatabaseException corruption) {
+        if (corruption.getCause() != null) {
             return false;
         }
-        String found = String.valueOf(damage.getMessage());
+        String found = String.valueOf(corruption.getMessage());
         if (!found.equals(last)) {
             last = found;
             log.error(

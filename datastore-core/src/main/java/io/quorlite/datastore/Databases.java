@@ -177,7 +177,7 @@ public final class Databases {
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
         return ExceptionMapper.translated(version.reaches(0, 2)
                 .thenCompose(
-                        reached -> reached ? changes.make(attempt) : CompletableFuture.failedFuture(notFinalized())));
+                        reached -> reached ? changes.submit(attempt) : CompletableFuture.failedFuture(notFinalized())));
     }
 
     private static DatastoreException notFinalized() {
@@ -220,12 +220,12 @@ public final class Databases {
     private CompletableFuture<Boolean> dropOnce(String name, AtomicBoolean found) {
         String record = DatabaseRecord.recordOf(name);
         return records.sync().thenCompose(synced -> {
-            Optional<SystemRecord> there = records.get(record);
-            found.set(there.isPresent());
-            return there.isEmpty()
+            Optional<SystemRecord> existing = records.get(record);
+            found.set(existing.isPresent());
+            return existing.isEmpty()
                     ? CompletableFuture.completedFuture(true)
                     : records.commit(new SystemTxn(
-                            List.of(new SystemTxn.Condition(record, there.get().version())),
+                            List.of(new SystemTxn.Condition(record, existing.get().version())),
                             List.of(new Change(record, null))));
         });
     }
@@ -445,11 +445,11 @@ public final class Databases {
                     "this member's replica of the SQL database is waiting for a snapshot; export from another member");
         }
         if (database.commitGroupCount() == 0) {
-            Path damaged = database.quarantineFile();
+            Path quarantined = database.quarantineFile();
             throw new DatastoreException(
                     Kind.CORRUPT,
-                    Files.exists(damaged)
-                            ? "the database file was corrupt and is kept as " + damaged
+                    Files.exists(quarantined)
+                            ? "the database file was corrupt and is kept as " + quarantined
                                     + "; use .recover in the sqlite3 shell to salvage its data"
                             : "the database file is missing; restore the SQL database from a backup");
         }
@@ -459,24 +459,24 @@ public final class Databases {
      * Returns a barrier that blocks a read until this member's replica has applied all previously acknowledged writes.
      */
     ReadBarrier barrier(SqlDatabase database) {
-        return () -> database.awaitApplied(passedIndex());
+        return () -> database.awaitApplied(awaitReadIndex());
     }
 
-    private long passedIndex() throws SqlFailure {
+    private long awaitReadIndex() throws SqlFailure {
         try {
             return barriers.passIndex().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SqlFailure.cancelled();
         } catch (ExecutionException e) {
-            DatastoreException refusal = ExceptionMapper.of(e);
-            boolean passing = switch (refusal.kind()) {
+            DatastoreException error = ExceptionMapper.of(e);
+            boolean temporary = switch (error.kind()) {
                 case LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
                 default -> false;
             };
             throw new SqlFailure(
-                    passing ? SqlFailure.Kind.CONFLICT : SqlFailure.Kind.UNAVAILABLE,
-                    String.valueOf(refusal.getMessage()));
+                    temporary ? SqlFailure.Kind.CONFLICT : SqlFailure.Kind.UNAVAILABLE,
+                    String.valueOf(error.getMessage()));
         }
     }
 }

@@ -55,12 +55,12 @@ public final class Datastore implements AutoCloseable {
     private static final Duration FINALIZE_TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberNode node;
-    private final StoreClient own;
+    private final StoreClient hostClient;
     private final EmbeddedNodes.Node forUrls;
 
     private Datastore(MemberNode node) {
         this.node = node;
-        this.own = new StoreClient(node, Caller.HOST);
+        this.hostClient = new StoreClient(node, Caller.HOST);
         this.forUrls = node.sql().databases().forUrls();
     }
 
@@ -124,9 +124,9 @@ public final class Datastore implements AutoCloseable {
     }
 
     /** Opens a member with a custom environment (clock, threads, storage), for simulations. */
-    static Datastore open(DatastoreConfig config, ReplicationFactory replication, MemberEnvironment surroundings)
+    static Datastore open(DatastoreConfig config, ReplicationFactory replication, MemberEnvironment environment)
             throws IOException {
-        return new Datastore(MemberNode.open(config, replication, surroundings));
+        return new Datastore(MemberNode.open(config, replication, environment));
     }
 
     /** Returns the member's components, for tests. */
@@ -149,12 +149,12 @@ public final class Datastore implements AutoCloseable {
 
     /** Writes a key, with the semantics and options of etcd's Put. */
     public CompletableFuture<OpResult.Put> put(Op.Put put) {
-        return own.put(put);
+        return hostClient.put(put);
     }
 
     /** Deletes a range of keys. */
     public CompletableFuture<OpResult.DeleteRange> delete(Op.DeleteRange delete) {
-        return own.delete(delete);
+        return hostClient.delete(delete);
     }
 
     /**
@@ -162,12 +162,12 @@ public final class Datastore implements AutoCloseable {
      * log.
      */
     public CompletableFuture<TxnResult> txn(Txn txn, ReadLevel level) {
-        return own.txn(txn, level);
+        return hostClient.txn(txn, level);
     }
 
     /** Reads a range of keys, all at a single revision. */
     public CompletableFuture<RangeResult> range(Op.Range range, ReadLevel level) {
-        return own.range(range, level);
+        return hostClient.range(range, level);
     }
 
     /**
@@ -176,7 +176,7 @@ public final class Datastore implements AutoCloseable {
      * @param sinks creates the sink; called again if the read has to restart
      */
     public <T> CompletableFuture<T> range(Op.Range range, ReadLevel level, Supplier<RangeSink<T>> sinks) {
-        return own.range(range, level, sinks);
+        return hostClient.range(range, level, sinks);
     }
 
     /**
@@ -184,12 +184,12 @@ public final class Datastore implements AutoCloseable {
      * or, if {@code physical} is true, after this member has also deleted the obsolete rows.
      */
     public CompletableFuture<Long> compact(long revision, boolean physical) {
-        return own.compact(revision, physical);
+        return hostClient.compact(revision, physical);
     }
 
     /** Opens a watch stream that delivers its messages to {@code sink}. */
     public WatchStream watch(WatchSink sink) {
-        return own.watch(sink);
+        return hostClient.watch(sink);
     }
 
     /**
@@ -207,27 +207,27 @@ public final class Datastore implements AutoCloseable {
 
     /** Grants a lease. If {@code id} is 0, an id is generated. The granted TTL may be longer than the requested one. */
     public CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds) {
-        return own.grantLease(id, ttlSeconds);
+        return hostClient.grantLease(id, ttlSeconds);
     }
 
     /** Revokes a lease and deletes its attached keys in one revision. Completes with the current revision. */
     public CompletableFuture<Long> revokeLease(long id) {
-        return own.revokeLease(id);
+        return hostClient.revokeLease(id);
     }
 
     /** Renews a lease. Completes with its TTL in seconds, or 0 if the lease does not exist. */
     public CompletableFuture<Long> keepLeaseAlive(long id) {
-        return own.keepLeaseAlive(id);
+        return hostClient.keepLeaseAlive(id);
     }
 
     /** Returns a lease's remaining TTL, as reported by the leader, and its attached keys if {@code keys} is true. */
     public CompletableFuture<LeaseStatus> leaseTimeToLive(long id, boolean keys) {
-        return own.leaseTimeToLive(id, keys);
+        return hostClient.leaseTimeToLive(id, keys);
     }
 
     /** Returns the ids of all leases, sorted. */
     public CompletableFuture<List<Long>> leases() {
-        return own.leases();
+        return hostClient.leases();
     }
 
     /**

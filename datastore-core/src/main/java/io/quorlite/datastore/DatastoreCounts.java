@@ -47,12 +47,12 @@ public final class DatastoreCounts {
 
     /** Returns the number of leases granted. */
     public long leasesGranted() {
-        return node.replica().counts().leasesGranted();
+        return node.replica().metrics().leasesGranted();
     }
 
     /** Returns the number of leases that expired or were revoked. */
     public long leasesRevoked() {
-        return node.replica().counts().leasesRevoked();
+        return node.replica().metrics().leasesRevoked();
     }
 
     /** Returns the number of lease renewals that this member handled as leader. */
@@ -70,7 +70,7 @@ public final class DatastoreCounts {
      * change.
      */
     public long leaderChanges() {
-        return node.replica().counts().leaderChanges();
+        return node.replica().metrics().leaderChanges();
     }
 
     /** Returns the number of proposals submitted through this member that have not completed yet. */
@@ -88,12 +88,12 @@ public final class DatastoreCounts {
 
     /** Returns the number of batches of log entries that took longer than 100 ms to apply. */
     public long slowApplies() {
-        return node.replica().counts().slow();
+        return node.replica().metrics().slow();
     }
 
     /** Returns whether this member is installing a Raft snapshot from another member. */
     public boolean isInstalling() {
-        return node.replica().counts().isInstalling();
+        return node.replica().metrics().isInstalling();
     }
 
     /**
@@ -101,7 +101,7 @@ public final class DatastoreCounts {
      * latency excludes the disk sync, which happens separately.
      */
     public Durations commits() {
-        return node.replica().counts().commits();
+        return node.replica().metrics().commits();
     }
 
     /** Returns the histogram of defragmentation durations. */

@@ -82,7 +82,7 @@ public final class DatastoreException extends RuntimeException {
     }
 
     /** Creates an error that affects only this member, so the client should retry on another member. */
-    static DatastoreException askAnother(Kind kind, String message) {
+    static DatastoreException retryOnAnotherMember(Kind kind, String message) {
         return new DatastoreException(kind, message, true, false);
     }
 

@@ -27,7 +27,7 @@ final class Defragmentation {
      * The pause between two defragmentation steps (slices) while clients are writing, as a multiple of the last step's
      * duration.
      */
-    private static final int PAUSE_SHARE = 9;
+    private static final int PAUSE_FACTOR = 9;
 
     /** The polling interval while waiting for a compaction to finish. */
     private static final long COMPACTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -76,16 +76,16 @@ final class Defragmentation {
      * @param longest the time after which to stop, even if more space could be reclaimed
      */
     CompletableFuture<DefragmentResult> start(Duration longest) {
-        Run round;
+        Run run;
         synchronized (this) {
             if (currentRun != null) {
                 return currentRun.result.copy();
             }
-            round = new Run(longest.toNanos());
-            currentRun = round;
+            run = new Run(longest.toNanos());
+            currentRun = run;
         }
-        round.schedule(0);
-        return round.result.copy();
+        run.schedule(0);
+        return run.result.copy();
     }
 
     synchronized void stop(DatastoreException reason) {
@@ -133,12 +133,12 @@ final class Defragmentation {
                 if (bytesBefore < 0) {
                     bytesBefore = state.use(Store::diskBytes);
                 }
-                boolean timeIsOver = System.nanoTime() - startNanos >= longestNanos;
-                if (packed || timeIsOver) {
-                    finish(timeIsOver);
+                boolean timedOut = System.nanoTime() - startNanos >= longestNanos;
+                if (packed || timedOut) {
+                    finish(timedOut);
                     return;
                 }
-                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > WAL_BYTES_MAX && !cutLog()) {
+                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > WAL_BYTES_MAX && !truncateWal()) {
                     schedule(READER_WAIT_NANOS);
                     return;
                 }
@@ -147,7 +147,7 @@ final class Defragmentation {
                 packed = slice.done;
                 boolean written = slice.revision != revisionSeen;
                 revisionSeen = slice.revision;
-                schedule(slice.waits ? COMPACTION_WAIT_NANOS : written ? slice.nanos * PAUSE_SHARE : 0);
+                schedule(slice.waits ? COMPACTION_WAIT_NANOS : written ? slice.nanos * PAUSE_FACTOR : 0);
             } catch (DatastoreException stopped) {
                 fail(stopped);
             } catch (IOException e) {
@@ -163,30 +163,30 @@ final class Defragmentation {
          * Checkpoints and truncates the WAL, and returns whether that succeeded. Until then the database file does not
          * shrink.
          */
-        private boolean cutLog() throws IOException {
+        private boolean truncateWal() throws IOException {
             state.persist(); // sync first, so that little is left to sync under the write lock
-            boolean[] cut = new boolean[1];
-            state.write((store, machine) -> cut[0] = store.releaseWal());
-            return cut[0];
+            boolean[] truncated = new boolean[1];
+            state.write((store, machine) -> truncated[0] = store.releaseWal());
+            return truncated[0];
         }
 
-        private void finish(boolean timeIsOver) throws IOException {
-            boolean cut = cutLog();
-            if (!cut && !timeIsOver) {
+        private void finish(boolean timedOut) throws IOException {
+            boolean truncated = truncateWal();
+            if (!truncated && !timedOut) {
                 schedule(READER_WAIT_NANOS);
                 return;
             }
             long nanos = System.nanoTime() - startNanos;
-            DefragmentResult given = new DefragmentResult(bytesBefore, state.use(Store::diskBytes), packed && cut);
+            DefragmentResult summary = new DefragmentResult(bytesBefore, state.use(Store::diskBytes), packed && truncated);
             durations.add(nanos);
             log.info(
                     "defragmentation finished bytesBefore={} bytesAfter={} complete={} millis={}",
-                    given.bytesBefore(),
-                    given.bytesAfter(),
-                    given.complete(),
+                    summary.bytesBefore(),
+                    summary.bytesAfter(),
+                    summary.complete(),
                     TimeUnit.NANOSECONDS.toMillis(nanos));
             ended();
-            result.complete(given);
+            result.complete(summary);
         }
 
         private void fail(DatastoreException reason) {
@@ -214,7 +214,7 @@ final class Defragmentation {
         public void write(Store store, KvStateMachine machine) {
             long start = System.nanoTime(); // measured here to exclude the wait for the write lock
             waits = store.isCompactionPending(); // do not move rows that compaction will delete
-            done = !waits && store.defragmentSlice(rows);
+            done = !waits && store.defragmentStep(rows);
             nanos = System.nanoTime() - start;
             revision = store.position().revision();
         }

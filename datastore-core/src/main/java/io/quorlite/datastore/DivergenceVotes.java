@@ -64,7 +64,7 @@ final class DivergenceVotes {
         this.databases = databases;
     }
 
-    private record VoteRequest(String name, long database, long asker, long round, long leaders, long own) {
+    private record VoteRequest(String name, long database, long requester, long groupSequence, long leaderHash, long requesterHash) {
         static VoteRequest of(SystemRecord stored) {
             String[] name = stored.name().split("/");
             String[] value = text(stored).split(" ");
@@ -82,8 +82,8 @@ final class DivergenceVotes {
         }
     }
 
-    private static String nameOf(long database, long asker) {
-        return REQUEST_PREFIX + hex(database) + "/" + hex(asker);
+    private static String nameOf(long database, long requester) {
+        return REQUEST_PREFIX + hex(database) + "/" + hex(requester);
     }
 
     /**
@@ -101,11 +101,11 @@ final class DivergenceVotes {
         }
         lostVotes.keySet().removeIf(id -> databases.get(id) == null);
         for (SystemRecord each : records.list(REQUEST_PREFIX)) {
-            VoteRequest question = VoteRequest.of(each);
-            if (question.asker() == self) {
-                forget(question);
+            VoteRequest request = VoteRequest.of(each);
+            if (request.requester() == self) {
+                deleteIfSettled(request);
             } else {
-                vote(question, self);
+                vote(request, self);
             }
         }
     }
@@ -117,31 +117,31 @@ final class DivergenceVotes {
         }
     }
 
-    private void vote(VoteRequest question, long self) {
-        if (replication.members().stream().noneMatch(member -> member.id() == question.asker())) {
-            delete(question); // the requesting member was removed
+    private void vote(VoteRequest request, long self) {
+        if (replication.members().stream().noneMatch(member -> member.id() == request.requester())) {
+            delete(request); // the requesting member was removed
             return;
         }
-        SqlDatabase database = databases.get(question.database());
+        SqlDatabase database = databases.get(request.database());
         if (database == null) {
             return;
         }
-        Long result = result(database, question);
+        Long result = result(database, request);
         if (result == null) {
             return;
         }
-        if (votes(question, self).isEmpty()) {
-            String value = hex(question.round()) + " " + hex(result);
-            write(List.of(new Change(question.voteRecordOf(self), Bytes.utf8(value))));
+        if (votes(request, self).isEmpty()) {
+            String value = hex(request.groupSequence()) + " " + hex(result);
+            write(List.of(new Change(request.voteRecordOf(self), Bytes.utf8(value))));
         }
         // The vote stays in the system records after this member has repaired its replica with a snapshot. Mark the
         // replica as diverged only once per vote.
-        if (result == question.leaders()
+        if (result == request.leaderHash()
                 && !database.needsSnapshot()
-                && !Long.valueOf(question.round()).equals(lostVotes.get(question.database()))
-                && ResultVote.isOutvoted(question.leaders(), votes(question).values(), voters().size())) {
-            lostVotes.put(question.database(), question.round());
-            database.markDiverged(question.round());
+                && !Long.valueOf(request.groupSequence()).equals(lostVotes.get(request.database()))
+                && ResultVote.isOutvoted(request.leaderHash(), votes(request).values(), voters().size())) {
+            lostVotes.put(request.database(), request.groupSequence());
+            database.markDiverged(request.groupSequence());
         }
     }
 
@@ -149,32 +149,32 @@ final class DivergenceVotes {
      * Returns this member's vote: its result hash for the disputed commit group (SQL transactions that share one log
      * entry). Returns 0 if its replica is unusable, or null if it has not applied the group yet.
      */
-    private static @Nullable Long result(SqlDatabase database, VoteRequest question) {
+    private static @Nullable Long result(SqlDatabase database, VoteRequest request) {
         ResultDifference difference = database.difference();
-        if (difference != null && difference.sequence() == question.round()) {
+        if (difference != null && difference.sequence() == request.groupSequence()) {
             return difference.own();
         }
         if (database.needsSnapshot()) {
             return 0L;
         }
-        return database.commitGroupCount() >= question.round() ? (Long) question.leaders() : null;
+        return database.commitGroupCount() >= request.groupSequence() ? (Long) request.leaderHash() : null;
     }
 
-    private void forget(VoteRequest question) {
-        SqlDatabase database = databases.get(question.database());
+    private void deleteIfSettled(VoteRequest request) {
+        SqlDatabase database = databases.get(request.database());
         if (database != null && database.needsSnapshot()) {
-            settled.remove(question.name());
-        } else if (settled.merge(question.name(), 1, Integer::sum) > SETTLED_POLLS) {
-            settled.remove(question.name());
-            delete(question);
+            settled.remove(request.name());
+        } else if (settled.merge(request.name(), 1, Integer::sum) > SETTLED_POLLS) {
+            settled.remove(request.name());
+            delete(request);
         }
     }
 
-    private void delete(VoteRequest question) {
+    private void delete(VoteRequest request) {
         List<Change> changes = new ArrayList<>();
-        changes.add(new Change(question.name(), null));
-        String answers = VOTE_PREFIX + question.name().substring(REQUEST_PREFIX.length()) + "/";
-        records.list(answers).forEach(answer -> changes.add(new Change(answer.name(), null)));
+        changes.add(new Change(request.name(), null));
+        String votePrefix = VOTE_PREFIX + request.name().substring(REQUEST_PREFIX.length()) + "/";
+        records.list(votePrefix).forEach(vote -> changes.add(new Change(vote.name(), null)));
         write(changes);
     }
 
@@ -190,40 +190,40 @@ final class DivergenceVotes {
      */
     Verdict verdict(long id, ResultDifference difference) {
         long self = replication.status().memberId();
-        Optional<VoteRequest> asked = records.get(nameOf(id, self))
+        Optional<VoteRequest> pendingRequest = records.get(nameOf(id, self))
                 .map(VoteRequest::of)
-                .filter(question -> question.round() == difference.sequence() && question.own() == difference.own());
-        if (asked.isEmpty()) {
+                .filter(request -> request.groupSequence() == difference.sequence() && request.requesterHash() == difference.own());
+        if (pendingRequest.isEmpty()) {
             return Verdict.OPEN;
         }
-        TreeMap<Long, Long> told = votes(asked.get());
+        TreeMap<Long, Long> hashesByVoter = votes(pendingRequest.get());
         Set<Long> voters = voters();
         if (voters.contains(self)) {
-            told.put(self, difference.own());
+            hashesByVoter.put(self, difference.own());
         }
-        return ResultVote.of(difference.own(), difference.expected(), told.values(), voters.size());
+        return ResultVote.of(difference.own(), difference.expected(), hashesByVoter.values(), voters.size());
     }
 
     /**
      * Returns the votes cast so far on a request: each voter's result hash, by member id. The requesting member's own
      * hash is included if that member is a voter.
      */
-    private TreeMap<Long, Long> votes(VoteRequest question) {
-        TreeMap<Long, Long> told = new TreeMap<>();
+    private TreeMap<Long, Long> votes(VoteRequest request) {
+        TreeMap<Long, Long> hashesByVoter = new TreeMap<>();
         for (long voter : voters()) {
-            votes(question, voter).ifPresent(result -> told.put(voter, result));
+            votes(request, voter).ifPresent(result -> hashesByVoter.put(voter, result));
         }
-        if (voters().contains(question.asker())) {
-            told.put(question.asker(), question.own());
+        if (voters().contains(request.requester())) {
+            hashesByVoter.put(request.requester(), request.requesterHash());
         }
-        return told;
+        return hashesByVoter;
     }
 
-    private Optional<Long> votes(VoteRequest question, long member) {
-        return records.get(question.voteRecordOf(member))
-                .map(answer -> text(answer).split(" "))
-                .filter(answer -> number(answer[0]) == question.round())
-                .map(answer -> number(answer[1]));
+    private Optional<Long> votes(VoteRequest request, long member) {
+        return records.get(request.voteRecordOf(member))
+                .map(vote -> text(vote).split(" "))
+                .filter(vote -> number(vote[0]) == request.groupSequence())
+                .map(vote -> number(vote[1]));
     }
 
     private Set<Long> voters() {

@@ -102,7 +102,7 @@ final class ExceptionMapper {
     static DatastoreException ofRead(Throwable failure) {
         DatastoreException mapped = of(failure);
         return Integrity.isInconclusive(failure)
-                ? DatastoreException.askAnother(
+                ? DatastoreException.retryOnAnotherMember(
                         mapped.kind(),
                         "the read failed (" + message(failure)
                                 + "), and this member is checking its data; retry on another member")

@@ -23,12 +23,12 @@ record ForwardedSqlRequest(long memberId, byte[] message) {
                 .array();
     }
 
-    static boolean matches(byte[] question) {
-        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    static boolean matches(byte[] request) {
+        return request.length >= HEAD_BYTES && request[0] == VERSION;
     }
 
-    static ForwardedSqlRequest decode(byte[] question) {
-        ByteBuffer source = ByteBuffer.wrap(question, 1, question.length - 1);
+    static ForwardedSqlRequest decode(byte[] request) {
+        ByteBuffer source = ByteBuffer.wrap(request, 1, request.length - 1);
         long memberId = source.getLong();
         byte[] message = new byte[source.remaining()];
         source.get(message);

@@ -24,18 +24,18 @@ final class GroupMembers implements ClusterMembers {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Replication replication;
-    private final LeaderRetries attempts;
+    private final LeaderRetries retries;
     private final RoleView view;
     private final FormerMembers former;
 
     /**
      * Creates the membership API.
      *
-     * @param attempts retries membership changes; its timeout must be {@link #TIMEOUT}
+     * @param retries retries membership changes; its timeout must be {@link #TIMEOUT}
      */
-    GroupMembers(Replication replication, LeaderRetries attempts, RoleView view, FormerMembers former) {
+    GroupMembers(Replication replication, LeaderRetries retries, RoleView view, FormerMembers former) {
         this.replication = replication;
-        this.attempts = attempts;
+        this.retries = retries;
         this.view = view;
         this.former = former;
     }
@@ -90,6 +90,6 @@ final class GroupMembers implements ClusterMembers {
      * management.
      */
     private CompletableFuture<Void> change(MemberChange change) {
-        return attempts.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
+        return retries.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
     }
 }

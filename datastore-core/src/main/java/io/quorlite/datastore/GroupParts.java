@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 /**
  * The components that manage cluster membership and voter roles.
  *
- * @param attempts retries membership changes
+ * @param retries retries membership changes
  */
 record GroupParts(
-        LeaderRetries attempts,
+        LeaderRetries retries,
         RoleView roleView,
         RoleKeeper roleKeeper,
         Handover handover,
@@ -44,7 +44,7 @@ record GroupParts(
             ScheduledExecutorService timer,
             LongSupplier nanoClock,
             Supplier<CompletableFuture<Void>> terminated) {
-        LeaderRetries attempts = new LeaderRetries(GroupMembers.TIMEOUT.toNanos(), nanoClock);
+        LeaderRetries retries = new LeaderRetries(GroupMembers.TIMEOUT.toNanos(), nanoClock);
         MemberRecords attributes = new MemberRecords(records);
         RoleView roleView =
                 new RoleView(replication, attributes, config.electionTimeout().toMillis());
@@ -52,7 +52,7 @@ record GroupParts(
         former.addCleanup(health.fullDisks());
         former.addCleanup(health.alarms());
         former.addCleanup(versionKeeper);
-        GroupMembers membership = new GroupMembers(replication, attempts, roleView, former);
+        GroupMembers membership = new GroupMembers(replication, retries, roleView, former);
         RoleKeeper roleKeeper = new RoleKeeper(
                 config.name(),
                 replication,
@@ -66,7 +66,7 @@ record GroupParts(
         ExpectedMembers expected = new ExpectedMembers(
                 replication, records, () -> roleKeeper.targets().isPresent());
         return new GroupParts(
-                attempts,
+                retries,
                 roleView,
                 roleKeeper,
                 new Handover(
@@ -84,7 +84,7 @@ record GroupParts(
                         replication,
                         records,
                         expected,
-                        attempts,
+                        retries,
                         identity.networked(),
                         config.peerSecurity() != null,
                         terminated));
@@ -94,7 +94,7 @@ record GroupParts(
         if (leaderKnown) {
             handover.clearStopping();
         }
-        attempts.tick();
+        retries.tick();
         changes.tick();
     }
 
@@ -105,7 +105,7 @@ record GroupParts(
     }
 
     void stop(DatastoreException reason) {
-        attempts.stop(reason);
+        retries.stop(reason);
         changes.stop(reason);
     }
 }

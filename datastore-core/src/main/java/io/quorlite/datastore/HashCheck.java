@@ -75,22 +75,22 @@ final class HashCheck {
             reportedHashes.clear(); // the hashes may be stale by the time this member leads again
         }
         // read before the request, so that the response is ignored if the database is replaced meanwhile
-        long life = trail.generation();
-        var unused = ask().thenAccept(answer -> handleResponse(answer, life));
+        long generation = trail.generation();
+        var unused = reportToLeader().thenAccept(response -> handleResponse(response, generation));
     }
 
-    private void handleResponse(HashRequest.Response answer, long life) {
-        if (!answer.outvoted()) {
-            if (answer.same().contains(replication.status().memberId())) {
-                trail.compared(life, answer.same());
+    private void handleResponse(HashRequest.Response response, long generation) {
+        if (!response.outvoted()) {
+            if (response.matchingMembers().contains(replication.status().memberId())) {
+                trail.compared(generation, response.matchingMembers());
             }
-        } else if (trail.markDiverged(life)) {
+        } else if (trail.markDiverged(generation)) {
             outvoted.run();
         }
     }
 
     /** Sends this member's hashes to the leader and completes with its verdict. Fails if there is no leader. */
-    CompletableFuture<HashRequest.Response> ask() {
+    CompletableFuture<HashRequest.Response> reportToLeader() {
         long self = replication.status().memberId();
         return replication
                 .askLeader(new HashRequest(self, trail.hashes()).encode())
@@ -98,14 +98,14 @@ final class HashCheck {
     }
 
     /** Handles a follower's hash report on the leader and returns the encoded response. */
-    byte[] answer(HashRequest question) {
+    byte[] handleReport(HashRequest request) {
         if (!replication.status().isLeader()) {
             return HashRequest.notLeader();
         }
         synchronized (reportedHashes) {
-            reportedHashes.put(question.memberId(), question.hashes());
+            reportedHashes.put(request.memberId(), request.hashes());
         }
-        return judge(question.memberId(), comparison()).encode();
+        return judge(request.memberId(), comparison()).encode();
     }
 
     /**
@@ -124,8 +124,8 @@ final class HashCheck {
     }
 
     private HashRequest.Response judge(long member, HashComparison now) {
-        boolean wrong = differingChecks >= CONFIRMING_CHECKS && now.diverged().containsKey(member);
-        return new HashRequest.Response(verdict(now), wrong, now.membersWithEqualContent());
+        boolean diverged = differingChecks >= CONFIRMING_CHECKS && now.diverged().containsKey(member);
+        return new HashRequest.Response(verdict(now), diverged, now.membersWithEqualContent());
     }
 
     private HashComparison comparison() {
@@ -146,41 +146,41 @@ final class HashCheck {
     }
 
     private void checkAsLeader() {
-        long life = trail.generation();
+        long generation = trail.generation();
         HashComparison now = comparison();
-        SortedMap<Long, Long> wrong = now.diverged();
+        SortedMap<Long, Long> diverged = now.diverged();
         SortedMap<Long, Long> different = now.undecided();
-        int seen = different.isEmpty() && wrong.isEmpty() ? 0 : differingChecks + 1;
+        int seen = different.isEmpty() && diverged.isEmpty() ? 0 : differingChecks + 1;
         differingChecks = seen;
         if (seen == CONFIRMING_CHECKS) {
-            wrong.forEach((member, place) -> log.error(
+            diverged.forEach((member, logIndex) -> log.error(
                     "{} has diverged from the majority of members at or before log index {}: it will stop"
                             + " serving and be rebuilt from the leader's snapshot",
                     name(member),
-                    place));
+                    logIndex));
         }
         if (seen >= CONFIRMING_CHECKS) {
             raise(different, now);
         }
-        endAlarms(different, now);
-        handleResponse(judge(now.leader(), now), life);
+        clearResolvedAlarms(different, now);
+        handleResponse(judge(now.leader(), now), generation);
     }
 
     private void raise(SortedMap<Long, Long> different, HashComparison now) {
         SortedMap<Long, Long> raised = alarms.differences();
-        different.forEach((member, place) -> {
+        different.forEach((member, logIndex) -> {
             if (!raised.containsKey(member)) {
-                raise(member, place, now);
+                raise(member, logIndex, now);
             }
         });
     }
 
-    private void endAlarms(SortedMap<Long, Long> different, HashComparison now) {
+    private void clearResolvedAlarms(SortedMap<Long, Long> different, HashComparison now) {
         SortedMap<Long, Long> raised = alarms.differences();
         boolean othersNamed = !different.isEmpty() && raised.keySet().containsAll(different.keySet());
-        raised.forEach((member, place) -> {
-            boolean another = othersNamed && !different.containsKey(member) && now.isMajorityWith(member, place);
-            if (another || now.isSettledBeyond(place)) {
+        raised.forEach((member, logIndex) -> {
+            boolean another = othersNamed && !different.containsKey(member) && now.isMajorityWith(member, logIndex);
+            if (another || now.isSettledBeyond(logIndex)) {
                 log.info(
                         "clearing the CORRUPT alarm of {}: its data matches the majority, or the diverged member"
                                 + " has been identified",
@@ -190,17 +190,17 @@ final class HashCheck {
         });
     }
 
-    private void raise(long member, long place, HashComparison now) {
+    private void raise(long member, long logIndex, HashComparison now) {
         log.error(
                 "{} has diverged from another member at or before log index {}, and {} of {} voters match"
                         + " its data: all writes are rejected. Start all members, then remove the diverged member"
                         + " and let it join again. That is most likely the member that matches no other, unless the"
                         + " others received their data from each other in a snapshot",
                 name(member),
-                place,
-                now.agreeingVoters(member, place),
+                logIndex,
+                now.agreeingVoters(member, logIndex),
                 now.voters().size());
-        var unused = alarms.raiseDifference(member, place);
+        var unused = alarms.raiseDifference(member, logIndex);
     }
 
     private String name(long id) {

@@ -25,35 +25,35 @@ record HashRequest(long memberId, Hashes hashes) {
     /**
      * The leader's response to a member's hashes.
      *
-     * @param leader whether the leader's own data matches the other members'
+     * @param leaderVerdict whether the leader's own data matches the other members'
      * @param outvoted whether the requester has definitely diverged
-     * @param same the ids of the members whose entire data is identical, provided that they include all voters;
+     * @param matchingMembers the ids of the members whose entire data is identical, provided that they include all voters;
      *     otherwise empty
      */
-    record Response(HashVerdict leader, boolean outvoted, Set<Long> same) {
+    record Response(HashVerdict leaderVerdict, boolean outvoted, Set<Long> matchingMembers) {
         static final Response NONE = new Response(HashVerdict.UNKNOWN, false, Set.of());
-        private static final int LEAST_BYTES = 3;
+        private static final int BYTES_MIN = 3;
 
         byte[] encode() {
-            ByteBuffer answer = ByteBuffer.allocate(LEAST_BYTES + same.size() * Long.BYTES)
+            ByteBuffer response = ByteBuffer.allocate(BYTES_MIN + matchingMembers.size() * Long.BYTES)
                     .put(JUDGED)
-                    .put((byte) leader.ordinal())
+                    .put((byte) leaderVerdict.ordinal())
                     .put((byte) (outvoted ? 1 : 0));
-            same.forEach(answer::putLong);
-            return answer.array();
+            matchingMembers.forEach(response::putLong);
+            return response.array();
         }
 
         /** Decodes a response. An unrecognized response, for example from a later version, decodes as no verdict. */
-        static Response decode(byte[] answer) {
-            if (answer.length < LEAST_BYTES || answer[0] != JUDGED) {
+        static Response decode(byte[] response) {
+            if (response.length < BYTES_MIN || response[0] != JUDGED) {
                 return NONE;
             }
-            ByteBuffer rest = ByteBuffer.wrap(answer, LEAST_BYTES, answer.length - LEAST_BYTES);
+            ByteBuffer rest = ByteBuffer.wrap(response, BYTES_MIN, response.length - BYTES_MIN);
             Set<Long> same = new TreeSet<>();
             while (rest.remaining() >= Long.BYTES) {
                 same.add(rest.getLong());
             }
-            return new Response(verdict(answer[1]), answer[2] == 1, same);
+            return new Response(verdict(response[1]), response[2] == 1, same);
         }
 
         private static HashVerdict verdict(byte ordinal) {
@@ -63,14 +63,14 @@ record HashRequest(long memberId, Hashes hashes) {
     }
 
     byte[] encode() {
-        ByteBuffer question = ByteBuffer.allocate(HEAD_BYTES + hashes.length());
-        question.put(VERSION).putLong(memberId);
-        hashes.encode(question);
-        return question.array();
+        ByteBuffer request = ByteBuffer.allocate(HEAD_BYTES + hashes.length());
+        request.put(VERSION).putLong(memberId);
+        hashes.encode(request);
+        return request.array();
     }
 
-    static boolean matches(byte[] question) {
-        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    static boolean matches(byte[] request) {
+        return request.length >= HEAD_BYTES && request[0] == VERSION;
     }
 
     /**
@@ -78,8 +78,8 @@ record HashRequest(long memberId, Hashes hashes) {
      *
      * @throws IllegalArgumentException if the request is malformed
      */
-    static HashRequest decode(byte[] question) {
-        ByteBuffer source = ByteBuffer.wrap(question, 1, question.length - 1);
+    static HashRequest decode(byte[] request) {
+        ByteBuffer source = ByteBuffer.wrap(request, 1, request.length - 1);
         return new HashRequest(source.getLong(), Hashes.decode(source));
     }
 

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The components that track the health of this member and the cluster: quotas, disk space, corruption and alarms.
  *
- * @param own the alarms that this member detects about itself
+ * @param localAlarms the alarms that this member detects about itself
  */
 record HealthParts(
         Quota quota,
         IndexQuota index,
         DiskSpace disk,
         FullDisks fullDisks,
-        CorruptRows damagedRows,
-        LocalAlarms own,
+        CorruptRows corruptRows,
+        LocalAlarms localAlarms,
         Alarms alarms) {
     /** The suffix that the member's status appends to the name of an alarm that stays raised until it is disarmed. */
-    private static final String RAISED = " until disarmed";
+    private static final String UNTIL_DISARMED = " until disarmed";
 
     /** The bytes that an SQL statement is assumed to add, since its real growth is unknown until it has run. */
     private static final long SQL_GROWTH = 64 << 10;
@@ -52,26 +52,26 @@ record HealthParts(
                 volume,
                 directory.reserve(),
                 maintenance,
-                full -> spareDisk(full, state, replication, failure));
+                full -> diskFullChanged(full, state, replication, failure));
         FullDisks fullDisks =
                 new FullDisks(replication, records, () -> disk.status().isFull());
-        CorruptRows damagedRows = new CorruptRows(config.name());
-        LocalAlarms own = new LocalAlarms(state, quota, index, disk, fullDisks, damagedRows, failure);
-        Alarms alarms = new Alarms(replication, records, own::types, index::tightHeapBytes);
+        CorruptRows corruptRows = new CorruptRows(config.name());
+        LocalAlarms localAlarms = new LocalAlarms(state, quota, index, disk, fullDisks, corruptRows, failure);
+        Alarms alarms = new Alarms(replication, records, localAlarms::types, index::tightHeapBytes);
         records.listen(alarms::changed);
         Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
         records.listen(limitIndex);
         limitIndex.run();
-        return new HealthParts(quota, index, disk, fullDisks, damagedRows, own, alarms);
+        return new HealthParts(quota, index, disk, fullDisks, corruptRows, localAlarms, alarms);
     }
 
     /**
      * Reacts to the disk becoming full, or no longer full. While the disk is full, the member keeps SQLite's WAL small.
      * When it becomes full, the member also compacts the Raft log and, if it is the leader, transfers leadership.
      */
-    private static void spareDisk(boolean full, StoreState state, Replication replication, NodeFailure failure) {
+    private static void diskFullChanged(boolean full, StoreState state, Replication replication, NodeFailure failure) {
         try {
-            state.spareDisk(full);
+            state.minimizeDiskUse(full);
         } catch (DatastoreException stopped) {
             return;
         } catch (RuntimeException e) {
@@ -79,7 +79,7 @@ record HealthParts(
             return;
         }
         if (full) {
-            var unusedCut = replication.compactLog(); // best effort; keeps entries that are still needed
+            var unusedCompaction = replication.compactLog(); // best effort; keeps entries that are still needed
             if (replication.status().isLeader()) {
                 // A leader with a full disk blocks the cluster's writes, and another member may have free space.
                 var unusedHandover = replication.transferLeadership(0);
@@ -96,8 +96,8 @@ record HealthParts(
             return new DatastoreException(
                     Kind.NO_SPACE, "so many members have full disks that no quorum with free disk space remains");
         }
-        String noRoom = disk.rejectionReason(growth);
-        return noRoom == null ? null : new DatastoreException(Kind.NO_SPACE, noRoom);
+        String reason = disk.rejectionReason(growth);
+        return reason == null ? null : new DatastoreException(Kind.NO_SPACE, reason);
     }
 
     /** Returns the view of free disk space that SQL databases use when they apply log entries. */
@@ -119,7 +119,7 @@ record HealthParts(
      * Returns why SQL writes are currently rejected (a raised alarm or low disk space), or null if they are allowed.
      * Does not check the SQL size quota.
      */
-    @Nullable WriteRejection sqlRefusal() {
+    @Nullable WriteRejection sqlWriteRejection() {
         if (alarms.isRaised(Alarm.Type.CORRUPT)) {
             return new WriteRejection(
                     "the CORRUPT alarm is raised: all writes are rejected until it is disarmed", true);
@@ -128,18 +128,18 @@ record HealthParts(
             return new WriteRejection(
                     "the NOSPACE alarm is raised: writes that add data are rejected until it is disarmed", false);
         }
-        DatastoreException refusal = diskSpaceError(SQL_GROWTH);
-        return refusal == null ? null : new WriteRejection(String.valueOf(refusal.getMessage()), false);
+        DatastoreException error = diskSpaceError(SQL_GROWTH);
+        return error == null ? null : new WriteRejection(String.valueOf(error.getMessage()), false);
     }
 
     /** Returns all active alarms as text for the member's status. */
     List<String> alarmTexts() {
-        List<String> words = own.texts();
+        List<String> texts = localAlarms.texts();
         for (Alarm.Type type : Alarm.Type.values()) {
             if (alarms.isRaised(type)) {
-                words.add(type + RAISED);
+                texts.add(type + UNTIL_DISARMED);
             }
         }
-        return List.copyOf(words);
+        return List.copyOf(texts);
     }
 }

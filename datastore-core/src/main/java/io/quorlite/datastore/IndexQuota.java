@@ -67,7 +67,7 @@ final class IndexQuota {
      *     limit, up to {@link HeapLimits#loadableIndexBytes}: keys deleted in the newest revision leave the index only
      *     with a later compaction, which first needs another write
      */
-    @Nullable DatastoreException refusal(long growth, boolean fullyCompacted) {
+    @Nullable DatastoreException errorFor(long growth, boolean fullyCompacted) {
         if (growth == 0) {
             return null;
         }
@@ -86,18 +86,18 @@ final class IndexQuota {
     }
 
     /**
-     * Reserves {@code growth} bytes of the key index's limit for a write in flight, until {@link #answered} releases
+     * Reserves {@code growth} bytes of the key index's limit for a write in flight, until {@link #release} releases
      * them.
      */
-    void proposed(long growth) {
+    void reserve(long growth) {
         proposedBytes.addAndGet(growth);
     }
 
-    void answered(long growth) {
+    void release(long growth) {
         proposedBytes.addAndGet(-growth);
     }
 
-    boolean isUsedUp() {
+    boolean isExhausted() {
         return quota.isExhausted(usedBytes.getAsLong());
     }
 

@@ -28,7 +28,7 @@ final class Integrity implements AutoCloseable {
     private final StoreState state;
     private final Replication replication;
     private final HashTrail trail = new HashTrail();
-    private final CorruptRows damagedRows;
+    private final CorruptRows corruptRows;
     private final Executor maintenance;
     private final NodeFailure failure;
     private final Rebuild rebuild;
@@ -39,12 +39,12 @@ final class Integrity implements AutoCloseable {
     Integrity(
             String name,
             StoreState state,
-            StoreSnapshots copies,
+            StoreSnapshots snapshots,
             AppliedIndex applied,
             Replication replication,
             ClusterVersion version,
             Alarms alarms,
-            CorruptRows damagedRows,
+            CorruptRows corruptRows,
             Rebuild.Service service,
             NodeThreads threads,
             LongSupplier nanoClock,
@@ -52,33 +52,33 @@ final class Integrity implements AutoCloseable {
             throws IOException {
         this.state = state;
         this.replication = replication;
-        this.damagedRows = damagedRows;
+        this.corruptRows = corruptRows;
         this.maintenance = threads.maintenance();
         this.failure = failure;
         this.rebuild = new Rebuild(
                 name,
                 state,
-                copies,
+                snapshots,
                 applied,
                 replication,
                 () -> version.isAtLeast(0, 2) && replication.canFetchDatabase(),
-                this::ask,
+                this::reportHashesToLeader,
                 service,
                 this::replaced,
                 failure::stop);
-        this.check = new HashCheck(replication, version, alarms, trail, this::outvoted);
+        this.check = new HashCheck(replication, version, alarms, trail, this::onDiverged);
         this.scrub = new Scrub(state, maintenance, this::checkFailed);
         this.fullCheck = new IntegrityCheck(name, state::checkIntegrity, threads::hashes, nanoClock, this::checkFailed);
         replaced();
-        if (state.isCorrupt() && state.outvoted().isSet()) {
+        if (state.isCorrupt() && state.divergedMarker().isSet()) {
             trail.markDiverged(trail.generation());
         }
         failure.setRepairHandler(rebuild::begin);
     }
 
-    private void outvoted() {
+    private void onDiverged() {
         try {
-            maintenance.execute(this::replaceOutvoted);
+            maintenance.execute(this::replaceDiverged);
         } catch (RejectedExecutionException e) {
             log.debug("not replacing the diverged database: the member is closing");
         }
@@ -89,12 +89,12 @@ final class Integrity implements AutoCloseable {
      * marker file that records the divergence across restarts; a marker written later could wrongly flag the new
      * database.
      */
-    void replaceOutvoted() {
+    void replaceDiverged() {
         if (state.outOfService() != null || !trail.isDiverged()) {
             return; // already replaced, or being replaced
         }
         try {
-            state.outvoted().set();
+            state.divergedMarker().set();
         } catch (IOException e) {
             log.warn(
                     "cannot mark the database as diverged on disk; after a restart, this member would serve"
@@ -104,8 +104,8 @@ final class Integrity implements AutoCloseable {
         failure.accept(DivergedMarker.exception());
     }
 
-    private CompletableFuture<HashRequest.Response> ask() {
-        return check.ask();
+    private CompletableFuture<HashRequest.Response> reportHashesToLeader() {
+        return check.reportToLeader();
     }
 
     /** Returns the recent history of this member's data hashes. */
@@ -123,7 +123,7 @@ final class Integrity implements AutoCloseable {
 
     /** Returns whether there is known corruption that has not been repaired. */
     boolean isCorrupt() {
-        return state.outOfService() != null || damagedRows.any();
+        return state.outOfService() != null || corruptRows.any();
     }
 
     /** Returns how many times this member's database was rebuilt from a peer's snapshot since the member was opened. */
@@ -135,14 +135,14 @@ final class Integrity implements AutoCloseable {
     void replaced() {
         StorePosition position = state.position();
         trail.restart(position.appliedIndex(), position.stateHash());
-        damagedRows.replaced();
+        corruptRows.replaced();
     }
 
     /** Blocks until the database has been replaced, if it was found corrupt at startup; see {@link Rebuild#await}. */
     void awaitIntact() throws IOException {
-        CorruptDatabaseException damage = state.corruptionAtStart();
-        if (damage != null) {
-            rebuild.await(damage);
+        CorruptDatabaseException corruption = state.corruptionAtStart();
+        if (corruption != null) {
+            rebuild.await(corruption);
         }
     }
 
@@ -151,8 +151,8 @@ final class Integrity implements AutoCloseable {
      * such a rebuild handles the error, so that the member need not stop.
      */
     boolean tryRepair(RuntimeException thrown) {
-        return thrown instanceof CorruptDatabaseException damage
-                ? rebuild.begin(damage)
+        return thrown instanceof CorruptDatabaseException corruption
+                ? rebuild.begin(corruption)
                 : thrown == state.outOfService();
     }
 
@@ -178,7 +178,7 @@ final class Integrity implements AutoCloseable {
     }
 
     private void checkFailed(Throwable thrown) {
-        if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException damage && damagedRows.isTolerable(damage))) {
+        if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException corruption && corruptRows.isTolerable(corruption))) {
             failure.accept(thrown);
         }
     }

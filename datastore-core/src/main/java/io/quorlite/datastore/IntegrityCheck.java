@@ -21,9 +21,9 @@ final class IntegrityCheck {
      * The pause after an integrity check, as a multiple of that check's duration. Checks thus run at most a tenth of
      * the time, even if a client keeps repeating a failing read.
      */
-    private static final long REST_FACTOR = 9;
+    private static final long PAUSE_FACTOR = 9;
 
-    private static final long REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+    private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
     private final String name;
     private final Runnable check;
@@ -85,7 +85,7 @@ final class IntegrityCheck {
             failed.accept(e);
         } finally {
             long endNanos = nanoClock.getAsLong();
-            nextNanos = endNanos + Math.max(REST_NANOS_MIN, REST_FACTOR * (endNanos - startNanos));
+            nextNanos = endNanos + Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (endNanos - startNanos));
             running.set(false);
         }
     }

@@ -23,7 +23,7 @@ final class LeaderRetries {
     private final long timeoutNanos;
     private final LongSupplier nanoClock;
     /** The pending calls by sequence number, so that they are retried oldest first and in a deterministic order. */
-    private final ConcurrentSkipListMap<Long, Call<?>> open = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, Call<?>> pending = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastNumber = new AtomicLong();
     private volatile @Nullable DatastoreException stopped;
@@ -44,20 +44,20 @@ final class LeaderRetries {
     /**
      * Runs {@code attempt}, and retries it until the timeout if it fails with a retryable error.
      *
-     * @param passing the kinds of error that are retryable
+     * @param retryable the kinds of error that are retryable
      */
-    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt, Set<Kind> passing) {
-        Call<T> call = new Call<>(lastNumber.incrementAndGet(), attempt, passing, nanoClock.getAsLong() + timeoutNanos);
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt, Set<Kind> retryable) {
+        Call<T> call = new Call<>(lastNumber.incrementAndGet(), attempt, retryable, nanoClock.getAsLong() + timeoutNanos);
         if (stopped == null) {
             call.attempt();
         }
         if (!call.result.isDone()) { // most calls complete immediately and need no tracking
-            open.put(call.number, call);
+            pending.put(call.number, call);
             DatastoreException reason = stopped;
             if (reason != null) {
                 call.fail(reason);
             } else if (call.result.isDone()) {
-                open.remove(call.number);
+                pending.remove(call.number);
             }
         }
         return call.result;
@@ -66,7 +66,7 @@ final class LeaderRetries {
     /** Retries the calls that are waiting for a retry and fails those past their deadline. Call it periodically. */
     void tick() {
         long now = nanoClock.getAsLong();
-        for (Call<?> call : open.values()) {
+        for (Call<?> call : pending.values()) {
             if (call.deadlineNanos - now <= 0) {
                 call.fail(call.timedOut());
             } else if (call.needsRetry) {
@@ -81,7 +81,7 @@ final class LeaderRetries {
 
     void stop(DatastoreException reason) {
         stopped = reason;
-        open.values().forEach(call -> call.fail(reason));
+        pending.values().forEach(call -> call.fail(reason));
     }
 
     private final class Call<T> {
@@ -105,31 +105,31 @@ final class LeaderRetries {
             supplier.get().whenComplete((value, failure) -> {
                 if (failure == null) {
                     result.complete(value); // before the removal: call() rechecks isDone after it registers the call
-                    open.remove(number);
+                    pending.remove(number);
                 } else {
                     onFailure(ExceptionMapper.of(failure));
                 }
             });
         }
 
-        private void onFailure(DatastoreException refusal) {
-            if (retryable.contains(refusal.kind())) {
-                lastError = refusal;
+        private void onFailure(DatastoreException error) {
+            if (retryable.contains(error.kind())) {
+                lastError = error;
                 needsRetry = true;
             } else {
-                fail(refusal);
+                fail(error);
             }
         }
 
         DatastoreException timedOut() {
-            DatastoreException refusal = lastError;
-            return refusal != null && refusal.kind() != Kind.LEADER_CHANGED
-                    ? refusal
+            DatastoreException error = lastError;
+            return error != null && error.kind() != Kind.LEADER_CHANGED
+                    ? error
                     : new DatastoreException(Kind.TIMEOUT, "the leader did not respond within the request timeout");
         }
 
         void fail(DatastoreException reason) {
-            open.remove(number);
+            pending.remove(number);
             result.completeExceptionally(reason);
         }
     }

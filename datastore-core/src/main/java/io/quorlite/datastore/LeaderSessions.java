@@ -20,7 +20,7 @@ final class LeaderSessions implements AutoCloseable {
     /**
      * The time after which an unreachable member's sessions are closed, because their transactions may block others.
      */
-    private static final long GONE_MILLIS = TimeUnit.SECONDS.toMillis(10);
+    private static final long UNREACHABLE_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
     private final Replication replication;
     private final SessionHost host;
@@ -36,9 +36,9 @@ final class LeaderSessions implements AutoCloseable {
         this.host = new SessionHost(databases, HostLimits.ofThisProcess());
     }
 
-    CompletableFuture<byte[]> answer(ForwardedSqlRequest question) {
-        return members.computeIfAbsent(question.memberId(), id -> host.connect())
-                .handle(question.message());
+    CompletableFuture<byte[]> handle(ForwardedSqlRequest request) {
+        return members.computeIfAbsent(request.memberId(), id -> host.connect())
+                .handle(request.message());
     }
 
     /**
@@ -51,17 +51,17 @@ final class LeaderSessions implements AutoCloseable {
         }
         host.closeIdleSessions();
         if (!replication.status().isLeader()) { // clients now use the new leader
-            members.keySet().forEach(this::end);
+            members.keySet().forEach(this::closeSessionsOf);
             return;
         }
         for (MemberProgress progress : replication.progress()) {
-            if (progress.silentMillis() > GONE_MILLIS) {
-                end(progress.memberId());
+            if (progress.silentMillis() > UNREACHABLE_MILLIS) {
+                closeSessionsOf(progress.memberId());
             }
         }
     }
 
-    private void end(long memberId) {
+    private void closeSessionsOf(long memberId) {
         HostedClient gone = members.remove(memberId);
         if (gone != null) {
             gone.close();

@@ -41,11 +41,11 @@ final class LeaderSqlTransport implements SqlTransport {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         replication
                 .askLeader(new ForwardedSqlRequest(memberId, message).encode())
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     if (failure == null) {
-                        reply.complete(answer);
+                        reply.complete(response);
                     } else {
-                        reply.completeExceptionally(lost(ExceptionMapper.unwrap(failure)));
+                        reply.completeExceptionally(transportError(ExceptionMapper.unwrap(failure)));
                     }
                 });
         return reply;
@@ -55,13 +55,13 @@ final class LeaderSqlTransport implements SqlTransport {
         return replication.status().role() == ReplicationStatus.Role.STOPPED;
     }
 
-    private static SqlTransportException lost(Throwable failure) {
-        boolean certain = failure instanceof ReplicationException refused
+    private static SqlTransportException transportError(Throwable failure) {
+        boolean notDelivered = failure instanceof ReplicationException refused
                 && switch (refused.kind()) {
                     case NO_LEADER, NOT_LEADER, OVERLOADED, TOO_LARGE -> true;
                     case LEADER_CHANGED, TIMEOUT, MEMBERSHIP, STOPPED -> false;
                 };
-        return new SqlTransportException(!certain, "the request to the leader failed: " + failure.getMessage());
+        return new SqlTransportException(!notDelivered, "the request to the leader failed: " + failure.getMessage());
     }
 
     @Override

@@ -21,19 +21,19 @@ import java.util.function.Supplier;
  */
 final class LeaseCalls {
     private final Replication replication;
-    private final LeaderRetries attempts;
+    private final LeaderRetries retries;
     private final AppliedBarriers barriers;
     private final Supplier<LeaseTable> table;
     private final Supplier<AuthState> auth;
 
     LeaseCalls(
             Replication replication,
-            LeaderRetries attempts,
+            LeaderRetries retries,
             AppliedBarriers barriers,
             Supplier<LeaseTable> table,
             Supplier<AuthState> auth) {
         this.replication = replication;
-        this.attempts = attempts;
+        this.retries = retries;
         this.barriers = barriers;
         this.table = table;
         this.auth = auth;
@@ -43,14 +43,14 @@ final class LeaseCalls {
     CompletableFuture<Long> renew(long leaseId, Caller caller) {
         return allowed(caller, rights -> RequestAuthorizer.requireLease(rights, leaseId, table.get()))
                 .thenCompose(
-                        allowed -> ask(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
+                        allowed -> sendToLeader(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
     }
 
     /** Completes if {@code caller} passes the permission check {@code need}, and fails otherwise. */
-    private CompletableFuture<Void> allowed(Caller caller, Consumer<Rights> need) {
+    private CompletableFuture<Void> allowed(Caller caller, Consumer<Rights> authorize) {
         return auth.get().rights(caller).isRoot()
                 ? CompletableFuture.completedFuture(null)
-                : ExceptionMapper.translated(barriers.pass().thenAccept(passed -> need.accept(rights(caller))));
+                : ExceptionMapper.translated(barriers.pass().thenAccept(passed -> authorize.accept(rights(caller))));
     }
 
     private Rights rights(Caller caller) {
@@ -78,9 +78,9 @@ final class LeaseCalls {
     }
 
     private CompletableFuture<LeaseStatus> timeToLive(long leaseId) {
-        return ask(
+        return sendToLeader(
                 new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE, leaseId),
-                answer -> LeaseRequest.decodeStatus(leaseId, answer));
+                response -> LeaseRequest.decodeStatus(leaseId, response));
     }
 
     /** Returns the sorted ids of all leases, read linearizably on this member. */
@@ -97,12 +97,12 @@ final class LeaseCalls {
         }));
     }
 
-    private <T> CompletableFuture<T> ask(LeaseRequest question, Function<byte[], T> decode) {
-        byte[] encoded = question.encode();
-        return attempts.call(() -> replication
+    private <T> CompletableFuture<T> sendToLeader(LeaseRequest request, Function<byte[], T> decode) {
+        byte[] encoded = request.encode();
+        return retries.call(() -> replication
                 .askLeader(encoded)
-                .thenCompose(answer -> LeaseRequest.isAnswered(answer)
-                        ? CompletableFuture.completedFuture(decode.apply(answer))
+                .thenCompose(response -> LeaseRequest.isSuccess(response)
+                        ? CompletableFuture.completedFuture(decode.apply(response))
                         : CompletableFuture.failedFuture(LeaderRetries.notLeader())));
     }
 }

@@ -77,7 +77,7 @@ final class LeaseKeeper {
     void demote() {
         term = 0;
         deadlines.demote();
-        pendingRevocations.keySet().forEach(this::ended); // waiting renewals retry at the new leader
+        pendingRevocations.keySet().forEach(this::completeRevocationWait); // waiting renewals retry at the new leader
     }
 
     /** Discards the expiry times of all leases, because the database is about to be replaced by a backup. */
@@ -87,7 +87,7 @@ final class LeaseKeeper {
 
     /** Restarts the deadlines of all leases after the database was replaced, if this member is the leader. */
     void resume() {
-        pendingRevocations.keySet().forEach(this::ended);
+        pendingRevocations.keySet().forEach(this::completeRevocationWait);
         if (term != 0) {
             deadlines.promote(table.get().all(), nowMillis(), extendMillis);
         }
@@ -101,7 +101,7 @@ final class LeaseKeeper {
     /** Stops tracking a lease's expiry after its revocation was applied. */
     void revoked(long leaseId) {
         deadlines.revoked(leaseId);
-        ended(leaseId);
+        completeRevocationWait(leaseId);
     }
 
     /**
@@ -109,13 +109,13 @@ final class LeaseKeeper {
      * unless this member is the leader. Call it every {@link #TICK_MILLIS}.
      */
     void tick() {
-        long leading = term;
-        if (leading == 0 || !leadsIn(leading)) {
+        long leaderTerm = term;
+        if (leaderTerm == 0 || !leadsIn(leaderTerm)) {
             return;
         }
-        for (long over : deadlines.expired(nowMillis(), REVOKES_PER_TICK_MAX)) {
+        for (long expiredId : deadlines.expired(nowMillis(), REVOKES_PER_TICK_MAX)) {
             // A failure can be ignored: either the lease is reported as expired again, or it no longer exists.
-            var unused = proposer.proposeInTerm(new Command.LeaseRevoke(over), leading)
+            var unused = proposer.proposeInTerm(new Command.LeaseRevoke(expiredId), leaderTerm)
                     .thenAccept(outcome -> {
                         if (outcome instanceof Outcome.LeaseRevoked) {
                             expired.increment();
@@ -129,7 +129,7 @@ final class LeaseKeeper {
                     new Command.LeaseCheckpoint(due.stream()
                             .map(lease -> new Command.LeaseCheckpoint.Remaining(lease.id(), lease.remainingSeconds()))
                             .toList()),
-                    leading);
+                    leaderTerm);
             deadlines.checkpointsProposed(due);
         }
     }
@@ -138,9 +138,9 @@ final class LeaseKeeper {
      * Handles a lease renewal or TTL query that a member sent to the leader, and completes with the encoded response.
      * The response is "not the leader" if this member cannot confirm its leadership.
      */
-    CompletableFuture<byte[]> answer(LeaseRequest question) {
-        long leading = term;
-        return withConfirmedLeadership(leading, () -> answerLeading(question, leading))
+    CompletableFuture<byte[]> handle(LeaseRequest request) {
+        long leaderTerm = term;
+        return withConfirmedLeadership(leaderTerm, () -> handleAsLeader(request, leaderTerm))
                 .exceptionally(failure -> LeaseRequest.notLeader());
     }
 
@@ -152,34 +152,34 @@ final class LeaseKeeper {
      * gets the index only after a quorum confirms its leadership. A deposed leader gets the index from its successor,
      * and sees the newer term before it has applied the index.
      */
-    private CompletableFuture<byte[]> withConfirmedLeadership(long leading, Supplier<CompletableFuture<byte[]>> then) {
-        if (leading == 0 || !leadsIn(leading)) {
+    private CompletableFuture<byte[]> withConfirmedLeadership(long leaderTerm, Supplier<CompletableFuture<byte[]>> then) {
+        if (leaderTerm == 0 || !leadsIn(leaderTerm)) {
             return CompletableFuture.completedFuture(LeaseRequest.notLeader());
         }
         return barriers.passOnce()
                 .thenCompose(passed ->
-                        leadsIn(leading) ? then.get() : CompletableFuture.completedFuture(LeaseRequest.notLeader()));
+                        leadsIn(leaderTerm) ? then.get() : CompletableFuture.completedFuture(LeaseRequest.notLeader()));
     }
 
-    private CompletableFuture<byte[]> answerLeading(LeaseRequest question, long leading) {
-        return switch (question.kind()) {
-            case RENEW -> renew(question.leaseId(), leading);
-            case TIME_TO_LIVE -> CompletableFuture.completedFuture(timeToLive(question.leaseId(), false));
-            case TIME_TO_LIVE_WITH_KEYS -> CompletableFuture.completedFuture(timeToLive(question.leaseId(), true));
+    private CompletableFuture<byte[]> handleAsLeader(LeaseRequest request, long leaderTerm) {
+        return switch (request.kind()) {
+            case RENEW -> renew(request.leaseId(), leaderTerm);
+            case TIME_TO_LIVE -> CompletableFuture.completedFuture(timeToLive(request.leaseId(), false));
+            case TIME_TO_LIVE_WITH_KEYS -> CompletableFuture.completedFuture(timeToLive(request.leaseId(), true));
         };
     }
 
-    private CompletableFuture<byte[]> renew(long leaseId, long leading) {
+    private CompletableFuture<byte[]> renew(long leaseId, long leaderTerm) {
         long ttlSeconds = deadlines.renew(leaseId, nowMillis());
         if (ttlSeconds != LeaseDeadlines.CHECKPOINTED) {
             return renewal(leaseId, ttlSeconds);
         }
         // The log holds a checkpoint of this lease's remaining TTL. Clear it before renewing, or the next leader would
         // start from that stale value. Clearing takes time, so confirm leadership again afterwards.
-        var whole = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
-        return proposer.propose(new Command.LeaseCheckpoint(List.of(whole)))
+        var fullTtl = new Command.LeaseCheckpoint.Remaining(leaseId, 0);
+        return proposer.propose(new Command.LeaseCheckpoint(List.of(fullTtl)))
                 .thenCompose(reset -> withConfirmedLeadership(
-                        leading, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
+                        leaderTerm, () -> renewal(leaseId, deadlines.renewAfterReset(leaseId, nowMillis()))));
     }
 
     /** Converts the result of {@code LeaseDeadlines.renew}, a TTL or a status code, to a response. */
@@ -214,12 +214,12 @@ final class LeaseKeeper {
     private CompletableFuture<Void> awaitRevocation(long leaseId) {
         CompletableFuture<Void> end = pendingRevocations.computeIfAbsent(leaseId, id -> new CompletableFuture<>());
         if (!table.get().exists(leaseId) || !deadlines.isLeading()) {
-            ended(leaseId); // revoked or demoted before the future was registered
+            completeRevocationWait(leaseId); // revoked or demoted before the future was registered
         }
         return end;
     }
 
-    private void ended(long leaseId) {
+    private void completeRevocationWait(long leaseId) {
         CompletableFuture<Void> end = pendingRevocations.remove(leaseId);
         if (end != null) {
             end.complete(null);

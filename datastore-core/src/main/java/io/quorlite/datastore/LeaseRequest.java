@@ -16,7 +16,7 @@ import java.util.List;
  */
 record LeaseRequest(Kind kind, long leaseId) {
     private static final byte VERSION = 1;
-    private static final byte ANSWERED = 0;
+    private static final byte SUCCESS = 0;
     private static final byte NOT_LEADING = 1;
 
     enum Kind {
@@ -42,12 +42,12 @@ record LeaseRequest(Kind kind, long leaseId) {
      *
      * @throws IllegalArgumentException if the request is malformed or from an unknown version
      */
-    static LeaseRequest decode(byte[] question) {
-        if (question.length != 10 || question[0] != VERSION || question[1] < 0 || question[1] >= Kind.values().length) {
+    static LeaseRequest decode(byte[] request) {
+        if (request.length != 10 || request[0] != VERSION || request[1] < 0 || request[1] >= Kind.values().length) {
             throw new IllegalArgumentException("the lease request is malformed or from an unknown version");
         }
         return new LeaseRequest(
-                Kind.values()[question[1]], ByteBuffer.wrap(question, 2, 8).getLong());
+                Kind.values()[request[1]], ByteBuffer.wrap(request, 2, 8).getLong());
     }
 
     /**
@@ -58,16 +58,16 @@ record LeaseRequest(Kind kind, long leaseId) {
         return new byte[] {NOT_LEADING};
     }
 
-    static boolean isAnswered(byte[] answer) {
-        return answer.length > 0 && answer[0] == ANSWERED;
+    static boolean isSuccess(byte[] response) {
+        return response.length > 0 && response[0] == SUCCESS;
     }
 
     static byte[] encodeTtl(long ttlSeconds) {
-        return ByteBuffer.allocate(9).put(ANSWERED).putLong(ttlSeconds).array();
+        return ByteBuffer.allocate(9).put(SUCCESS).putLong(ttlSeconds).array();
     }
 
-    static long decodeTtl(byte[] answer) {
-        return ByteBuffer.wrap(answer, 1, 8).getLong();
+    static long decodeTtl(byte[] response) {
+        return ByteBuffer.wrap(response, 1, 8).getLong();
     }
 
     static byte[] encodeStatus(LeaseStatus status) {
@@ -75,17 +75,17 @@ record LeaseRequest(Kind kind, long leaseId) {
         for (Bytes key : status.keys()) {
             length += 4 + key.length();
         }
-        ByteBuffer answer = ByteBuffer.allocate(length).put(ANSWERED);
-        answer.putLong(status.grantedTtlSeconds()).putLong(status.remainingSeconds());
-        answer.putInt(status.keys().size());
+        ByteBuffer response = ByteBuffer.allocate(length).put(SUCCESS);
+        response.putLong(status.grantedTtlSeconds()).putLong(status.remainingSeconds());
+        response.putInt(status.keys().size());
         for (Bytes key : status.keys()) {
-            answer.putInt(key.length()).put(key.unsafeArray());
+            response.putInt(key.length()).put(key.unsafeArray());
         }
-        return answer.array();
+        return response.array();
     }
 
-    static LeaseStatus decodeStatus(long id, byte[] answer) {
-        ByteBuffer buffer = ByteBuffer.wrap(answer, 1, answer.length - 1);
+    static LeaseStatus decodeStatus(long id, byte[] response) {
+        ByteBuffer buffer = ByteBuffer.wrap(response, 1, response.length - 1);
         long granted = buffer.getLong();
         long remaining = buffer.getLong();
         int count = buffer.getInt();

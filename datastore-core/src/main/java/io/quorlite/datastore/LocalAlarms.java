@@ -18,7 +18,7 @@ record LocalAlarms(
         IndexQuota index,
         DiskSpace disk,
         FullDisks fullDisks,
-        CorruptRows damagedRows,
+        CorruptRows corruptRows,
         NodeFailure failure) {
     /**
      * The alarm text while this member's database is corrupt or diverged and is waiting to be replaced by the leader's
@@ -35,13 +35,13 @@ record LocalAlarms(
         if (quota.isExhausted(state.size().inUseBytes())) {
             alarms.add(Type.NOSPACE.name());
         }
-        if (index.isUsedUp()) {
+        if (index.isExhausted()) {
             alarms.add(Type.NOSPACE + " heap");
         }
         if (disk.status().isFull() || fullDisks.isQuorumFull()) {
             alarms.add(DiskSpace.ALARM);
         }
-        if (failure.isCorrupt() || damagedRows.any()) {
+        if (failure.isCorrupt() || corruptRows.any()) {
             alarms.add(Type.CORRUPT.name());
         } else if (state.outOfService() != null) {
             alarms.add(REBUILDING);

@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 /**
  * The components through which a member uses the Raft log: proposals, linearizable reads and the applied index.
  *
- * @param attempts retries read-only calls that need the leader
+ * @param retries retries read-only calls that need the leader
  * @param recent the cached Raft status, at most 100 ms old; querying it for every request would be too expensive
  */
 record LogParts(
         Replication replication,
         AppliedIndex applied,
-        LeaderRetries attempts,
+        LeaderRetries retries,
         AppliedBarriers barriers,
         Proposer proposer,
         Recent recent) {
@@ -38,12 +38,12 @@ record LogParts(
     static LogParts over(
             Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {
         AppliedIndex applied = new AppliedIndex(position.appliedIndex(), position.appliedTerm());
-        LeaderRetries attempts = new LeaderRetries(timeoutNanos, nanoClock);
+        LeaderRetries retries = new LeaderRetries(timeoutNanos, nanoClock);
         return new LogParts(
                 replication,
                 applied,
-                attempts,
-                new AppliedBarriers(replication, applied, attempts),
+                retries,
+                new AppliedBarriers(replication, applied, retries),
                 new Proposer(replication, origin, timeoutNanos, nanoClock),
                 new Recent(replication.status()));
     }
@@ -58,17 +58,17 @@ record LogParts(
             proposer.leaderKnown();
         }
         proposer.expire();
-        attempts.tick();
+        retries.tick();
     }
 
     /** Compacts the Raft log, retrying while another compaction is in progress. */
     CompletableFuture<Void> compact() {
-        return attempts.call(replication::compactLog, Set.of(DatastoreException.Kind.OVERLOADED));
+        return retries.call(replication::compactLog, Set.of(DatastoreException.Kind.OVERLOADED));
     }
 
     void stop(DatastoreException reason) {
         proposer.stop(reason);
-        attempts.stop(reason);
+        retries.stop(reason);
         applied.stop(reason);
     }
 }

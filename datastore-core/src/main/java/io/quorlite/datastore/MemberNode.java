@@ -68,11 +68,11 @@ final class MemberNode implements AutoCloseable {
     private volatile @Nullable Exception closeFailure;
 
     /** Opens and starts all components. On failure, closes those that were already opened. */
-    static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment surroundings)
+    static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment)
             throws IOException {
         OpenedParts opened = new OpenedParts();
         try {
-            MemberNode node = new MemberNode(config, factory, surroundings, opened);
+            MemberNode node = new MemberNode(config, factory, environment, opened);
             node.start();
             return node;
         } catch (StorageException e) {
@@ -92,18 +92,18 @@ final class MemberNode implements AutoCloseable {
     }
 
     private MemberNode(
-            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment surroundings, OpenedParts opened)
+            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment, OpenedParts opened)
             throws IOException {
-        LongSupplier nanoClock = surroundings.nanoClock();
+        LongSupplier nanoClock = environment.nanoClock();
         long timeoutNanos = config.requestTimeout().toNanos();
         this.config = config;
         this.failure = new NodeFailure(config.name(), config.directory());
         this.closing = new MemberCloser(config.name(), this::closeParts, this::completeTerminated);
         this.directory = opened.add(DataDirectory.open(config.directory(), config.memberSettings()));
         MemberIdentity identity = directory.identity();
-        this.threads = opened.add(surroundings.threads().start(config.name(), config.readThreads()));
+        this.threads = opened.add(environment.threads().start(config.name(), config.readThreads()));
         this.state = opened.add(new StoreState(
-                surroundings.stores(),
+                environment.stores(),
                 directory.database(),
                 identity.clusterId(),
                 NodeThreads.connections(config.readThreads()),
@@ -111,7 +111,7 @@ final class MemberNode implements AutoCloseable {
                 identity.networked() && directory.usesFeaturesAfterFirstRelease()));
         Replication replication = opened.add(factory.create(config, identity, directory));
         this.logParts = LogParts.over(
-                replication, state.position(), surroundings.random().getAsLong(), timeoutNanos, nanoClock);
+                replication, state.position(), environment.random().getAsLong(), timeoutNanos, nanoClock);
         Proposer proposer = logParts.proposer();
         this.leaseKeeper = new LeaseKeeper(
                 replication,
@@ -120,7 +120,7 @@ final class MemberNode implements AutoCloseable {
                 state::leases,
                 config.electionTimeout().toMillis(),
                 nanoClock);
-        this.leases = new LeaseCalls(replication, logParts.attempts(), logParts.barriers(), state::leases, state::auth);
+        this.leases = new LeaseCalls(replication, logParts.retries(), logParts.barriers(), state::leases, state::auth);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
         this.version = new ClusterVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
@@ -132,7 +132,7 @@ final class MemberNode implements AutoCloseable {
                 // a corrupt member cannot read whether the cluster version is already recorded
                 () -> directory.isFounding() && !state.isCorrupt(),
                 release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
-                surroundings.random(),
+                environment.random(),
                 nanoClock);
         this.tokens = new AuthTokens(nanoClock);
         this.logins = new Logins(state::auth, records, version, proposer, tokens);
@@ -140,8 +140,8 @@ final class MemberNode implements AutoCloseable {
         this.health = HealthParts.of(
                 config,
                 directory,
-                surroundings.volumes().of(directory.root()),
-                surroundings.heap(),
+                environment.volumes().of(directory.root()),
+                environment.heap(),
                 state,
                 replication,
                 records,
@@ -158,7 +158,7 @@ final class MemberNode implements AutoCloseable {
                 nanoClock,
                 this::terminated);
         this.hub = new WatchHub(
-                new HubHistory(state, this::readFailed), threads.watches(), WatchLimits.DEFAULT, state.revision());
+                new StoreWatchHistory(state, this::readFailed), threads.watches(), WatchLimits.DEFAULT, state.revision());
         this.progress = new WatchProgress(hub, threads.timer(), failure);
         this.sweep = new CompactionSweep(state, threads.maintenance(), failure);
         this.defragmentation =
@@ -168,7 +168,7 @@ final class MemberNode implements AutoCloseable {
                 logParts.barriers(),
                 threads,
                 config.readThreads(),
-                surroundings.heap(),
+                environment.heap(),
                 operations,
                 this::readFailed);
         this.writes = new WritePath(
@@ -181,21 +181,21 @@ final class MemberNode implements AutoCloseable {
                 health,
                 nanoClock);
         this.sql = SqlParts.of(
-                config, directory, state, logParts, records, version, health, threads, surroundings, failure);
+                config, directory, state, logParts, records, version, health, threads, environment, failure);
         this.backups = BackupParts.of(
-                directory, state, sql.copies(), logParts, reads, records, version, health, threads, nanoClock);
+                directory, state, sql.snapshots(), logParts, reads, records, version, health, threads, nanoClock);
         opened.add(sql.replicas());
         opened.add(sql.rebuild());
         opened.add(sql.leaderSessions());
         this.integrity = opened.add(new Integrity(
                 config.name(),
                 state,
-                sql.copies(),
+                sql.snapshots(),
                 logParts.applied(),
                 replication,
                 version,
                 health.alarms(),
-                health.damagedRows(),
+                health.corruptRows(),
                 new ServicePause(
                         state,
                         proposer,
@@ -205,7 +205,7 @@ final class MemberNode implements AutoCloseable {
                         records,
                         health.alarms(),
                         sweep,
-                        backups.formerData(),
+                        backups.preRestoreData(),
                         sql.replicas()),
                 threads,
                 nanoClock,
@@ -220,7 +220,7 @@ final class MemberNode implements AutoCloseable {
                 records,
                 tokens,
                 sweep,
-                backups.formerData(),
+                backups.preRestoreData(),
                 threads.timer(),
                 health,
                 new ApplyMetrics(operations),
@@ -236,7 +236,7 @@ final class MemberNode implements AutoCloseable {
             integrity.stop(cause);
             stopServing(reason);
             hub.fail(reason);
-            leaveGroup();
+            closeReplicationAsync();
             if (cause instanceof RemovedFromClusterException) {
                 directory.markRemoved(String.valueOf(cause.getMessage()));
             }
@@ -253,10 +253,10 @@ final class MemberNode implements AutoCloseable {
         records.listen(versionKeeper::changed);
         records.listen(group.former()::changed);
         progress.every(config.watchProgressInterval());
-        PeriodicFlush saves = new PeriodicFlush(state, threads.maintenance(), failure);
-        PeriodicMemberTasks.begin(this, sql, tokens, saves, threads.timer(), failure);
+        PeriodicFlush flush = new PeriodicFlush(state, threads.maintenance(), failure);
+        PeriodicMemberTasks.begin(this, sql, tokens, flush, threads.timer(), failure);
         sweep.wake(); // resume deleting compacted rows if the previous run did not finish
-        backups.formerData().convertInBackground(); // resume saving the data that a restore replaced as a backup
+        backups.preRestoreData().convertInBackground(); // resume saving the data that a restore replaced as a backup
         log.info(
                 "{} started member={} cluster={} appliedIndex={} revision={}",
                 config.name(),
@@ -300,7 +300,7 @@ final class MemberNode implements AutoCloseable {
      * Takes a failed member out of the Raft group's work by closing replication, so that it cannot remain the leader.
      * Runs asynchronously, because the calling thread may be one of the Raft library's.
      */
-    private void leaveGroup() {
+    private void closeReplicationAsync() {
         try {
             threads.maintenance().execute(logParts.replication()::close);
         } catch (RejectedExecutionException e) {
@@ -429,31 +429,31 @@ final class MemberNode implements AutoCloseable {
         if (replica.isApplying() || failure.isNotifying()) {
             closing.begin();
         } else if (!closing.run(CLOSE_MAX)) {
-            String held = config.name() + " did not close within " + CLOSE_MAX.toSeconds()
+            String message = config.name() + " did not close within " + CLOSE_MAX.toSeconds()
                     + " s because disk I/O is still in progress. " + config.directory()
                     + " stays locked until the I/O finishes or this process exits";
-            log.error(held);
-            throw new DatastoreException(DatastoreException.Kind.TIMEOUT, held);
+            log.error(message);
+            throw new DatastoreException(DatastoreException.Kind.TIMEOUT, message);
         }
     }
 
     private void closeParts() {
         directory.closing();
-        logParts.proposer().refuse(ExceptionMapper.stopped());
+        logParts.proposer().rejectNewCommands(ExceptionMapper.stopped());
         logParts.proposer().awaitIdle(DRAIN_MAX);
         List<Exception> failures = new ArrayList<>();
         sql.replicas().closing();
         step(failures, sql.rebuild()::close);
         step(failures, integrity::close);
         step(failures, logParts.replication()::close); // transfers leadership, applies what it can
-        boolean written = !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
+        boolean logMayBeWriting = !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
-        step(failures, () -> endWatches(written));
+        step(failures, () -> endWatches(logMayBeWriting));
         step(failures, sql.leaderSessions()::close);
         step(failures, sql.replicas()::close);
         step(failures, threads::close);
         step(failures, state::close);
-        if (written) {
+        if (logMayBeWriting) {
             log.error(
                     "{} stays locked until this process exits: the Raft log may still write to it", config.directory());
         } else {

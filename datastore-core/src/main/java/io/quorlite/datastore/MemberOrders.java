@@ -34,7 +34,7 @@ public final class MemberOrders {
     private final Replication replication;
     private final SystemRecords records;
     private final ExpectedMembers expected;
-    private final LeaderRetries attempts;
+    private final LeaderRetries retries;
     private final boolean networked;
     private final boolean secured;
     private final Supplier<CompletableFuture<Void>> terminated;
@@ -42,7 +42,7 @@ public final class MemberOrders {
     /**
      * Creates the API for membership change requests.
      *
-     * @param attempts retries requests to the leader; its timeout must be {@link GroupMembers#TIMEOUT}
+     * @param retries retries requests to the leader; its timeout must be {@link GroupMembers#TIMEOUT}
      * @param networked whether other members can reach this member
      * @param secured whether members use TLS
      * @param terminated supplies the future of {@link Datastore#terminated}
@@ -51,14 +51,14 @@ public final class MemberOrders {
             Replication replication,
             SystemRecords records,
             ExpectedMembers expected,
-            LeaderRetries attempts,
+            LeaderRetries retries,
             boolean networked,
             boolean secured,
             Supplier<CompletableFuture<Void>> terminated) {
         this.replication = replication;
         this.records = records;
         this.expected = expected;
-        this.attempts = attempts;
+        this.retries = retries;
         this.networked = networked;
         this.secured = secured;
         this.terminated = terminated;
@@ -71,7 +71,7 @@ public final class MemberOrders {
 
     /** Returns the members that were {@linkplain #add added} but have not joined the Raft group yet. */
     public List<ExpectedMember> expected() {
-        return awaited(ExpectedMembers.in(records)).toList();
+        return notYetJoined(ExpectedMembers.in(records)).toList();
     }
 
     /**
@@ -79,11 +79,11 @@ public final class MemberOrders {
      * still contain members that have joined, because the leader updates it with a delay; those are skipped, even if
      * they were removed since.
      */
-    private Stream<ExpectedMember> awaited(ExpectedMembers.Known known) {
-        Set<Long> came = Stream.concat(replication.members().stream(), replication.formerMembers().stream())
+    private Stream<ExpectedMember> notYetJoined(ExpectedMembers.Known known) {
+        Set<Long> joined = Stream.concat(replication.members().stream(), replication.formerMembers().stream())
                 .map(Member::id)
                 .collect(Collectors.toSet());
-        return known.members().stream().filter(each -> !came.contains(each.id()));
+        return known.members().stream().filter(each -> !joined.contains(each.id()));
     }
 
     /** Creates a description of a joining member, with a random id, to pass to {@link #add}. */
@@ -97,17 +97,17 @@ public final class MemberOrders {
      * it is marked as a learner. An embedded store joins by being opened with a matching
      * {@link DatastoreConfig.Invitation}.
      */
-    public CompletableFuture<MemberOutcome> add(ExpectedMember newcomer) {
+    public CompletableFuture<MemberOutcome> add(ExpectedMember joiningMember) {
         if (!networked) {
             return done(MemberOutcome.NO_NETWORK);
         }
         return withExpectedMembers(ATTEMPTS_MAX, known -> {
-            if (isTaken(newcomer.address(), newcomer.id(), known)) {
+            if (isTaken(joiningMember.address(), joiningMember.id(), known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
             return known.members().size() >= ExpectedMembers.EXPECTED_MAX
                     ? done(MemberOutcome.TOO_MANY)
-                    : replaced(known, newcomer, newcomer);
+                    : replaced(known, joiningMember, joiningMember);
         });
     }
 
@@ -117,10 +117,10 @@ public final class MemberOrders {
      */
     public CompletableFuture<MemberOutcome> remove(long memberId) {
         return withExpectedMembers(ATTEMPTS_MAX, known -> {
-            ExpectedMember newcomer = find(memberId, known);
-            return newcomer == null
+            ExpectedMember joiningMember = find(memberId, known);
+            return joiningMember == null
                     ? sendToLeader(MembershipRequest.of(Verb.REMOVE, memberId))
-                    : replaced(known, newcomer, null);
+                    : replaced(known, joiningMember, null);
         });
     }
 
@@ -141,10 +141,10 @@ public final class MemberOrders {
             if (isTaken(address, memberId, known)) {
                 return done(MemberOutcome.ADDRESS_TAKEN);
             }
-            ExpectedMember newcomer = find(memberId, known);
-            return newcomer == null
+            ExpectedMember joiningMember = find(memberId, known);
+            return joiningMember == null
                     ? sendToLeader(MembershipRequest.of(Verb.MOVE, memberId, address.toString()))
-                    : replaced(known, newcomer, new ExpectedMember(memberId, address, newcomer.learner()));
+                    : replaced(known, joiningMember, new ExpectedMember(memberId, address, joiningMember.learner()));
         });
     }
 
@@ -177,14 +177,14 @@ public final class MemberOrders {
     }
 
     private @Nullable ExpectedMember find(long memberId, ExpectedMembers.Known known) {
-        return awaited(known).filter(each -> each.id() == memberId).findFirst().orElse(null);
+        return notYetJoined(known).filter(each -> each.id() == memberId).findFirst().orElse(null);
     }
 
     private boolean isTaken(PeerAddress address, long memberId, ExpectedMembers.Known known) {
         return replication.members().stream()
                         .anyMatch(member ->
                                 member.id() != memberId && member.peerAddress().equals(address))
-                || awaited(known)
+                || notYetJoined(known)
                         .anyMatch(
                                 each -> each.id() != memberId && each.address().equals(address));
     }
@@ -195,17 +195,17 @@ public final class MemberOrders {
      * Sends the request to the leader until it has an outcome. Retries are safe: the leader deduplicates them, and the
      * changes are idempotent.
      */
-    private CompletableFuture<MemberOutcome> sendToLeader(MembershipRequest order) {
-        byte[] encoded = order.encode();
+    private CompletableFuture<MemberOutcome> sendToLeader(MembershipRequest request) {
+        byte[] encoded = request.encode();
         AtomicBoolean begun = new AtomicBoolean(); // true if the change may have started
-        CompletableFuture<MemberOutcome> answer = attempts.call(() -> replication
+        CompletableFuture<MemberOutcome> result = retries.call(() -> replication
                 .askLeader(encoded)
-                .whenComplete((said, failure) -> begun.compareAndSet(
-                        false, failure == null ? MembershipRequest.isInProgress(said) : mayHaveArrived(failure)))
-                .thenCompose(said -> MembershipRequest.isOutcome(said)
-                        ? done(MembershipRequest.outcome(said))
+                .whenComplete((response, failure) -> begun.compareAndSet(
+                        false, failure == null ? MembershipRequest.isInProgress(response) : mayHaveArrived(failure)))
+                .thenCompose(response -> MembershipRequest.isOutcome(response)
+                        ? done(MembershipRequest.outcome(response))
                         : CompletableFuture.failedFuture(LeaderRetries.notLeader())));
-        return answer.handle((outcome, failure) -> outcome(order, begun.get(), outcome, failure))
+        return result.handle((outcome, failure) -> outcome(request, begun.get(), outcome, failure))
                 .thenCompose(Function.identity());
     }
 
@@ -222,21 +222,21 @@ public final class MemberOrders {
      * means an unknown outcome.
      */
     private CompletableFuture<MemberOutcome> outcome(
-            MembershipRequest order, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {
+            MembershipRequest request, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {
         if (outcome != null) {
-            return done(begun && outcome == outcomeOfRepeat(order.verb()) ? MemberOutcome.DONE : outcome);
+            return done(begun && outcome == outcomeOfRepeat(request.verb()) ? MemberOutcome.DONE : outcome);
         }
-        DatastoreException refusal = ExceptionMapper.of(Objects.requireNonNull(failure));
-        boolean removal = begun && order.verb() == Verb.REMOVE;
-        if (removal && refusal.kind() == Kind.STOPPED && isStopped()) {
+        DatastoreException error = ExceptionMapper.of(Objects.requireNonNull(failure));
+        boolean removal = begun && request.verb() == Verb.REMOVE;
+        if (removal && error.kind() == Kind.STOPPED && isStopped()) {
             return terminated.get().handle((closed, why) -> {
                 if (why != null && ExceptionMapper.unwrap(why) instanceof RemovedFromClusterException) {
                     return MemberOutcome.DONE;
                 }
-                throw unknown(refusal);
+                throw unknown(error);
             });
         }
-        return CompletableFuture.failedFuture(begun ? unknown(refusal) : refusal);
+        return CompletableFuture.failedFuture(begun ? unknown(error) : error);
     }
 
     /** Returns the outcome that the leader reports for a retry of a change that has already been made. */
@@ -250,12 +250,12 @@ public final class MemberOrders {
 
     /** Returns whether this member, as opposed to the leader that it contacted, has stopped. */
     private boolean isStopped() {
-        return attempts.isStopped() || replication.status().role() == ReplicationStatus.Role.STOPPED;
+        return retries.isStopped() || replication.status().role() == ReplicationStatus.Role.STOPPED;
     }
 
-    private static DatastoreException unknown(DatastoreException refusal) {
+    private static DatastoreException unknown(DatastoreException error) {
         return new DatastoreException(
                 Kind.OUTCOME_UNKNOWN,
-                "the membership change may have started, and its outcome is unknown: " + refusal.getMessage());
+                "the membership change may have started, and its outcome is unknown: " + error.getMessage());
     }
 }

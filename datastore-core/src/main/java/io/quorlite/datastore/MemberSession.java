@@ -72,18 +72,18 @@ final class MemberSession implements Session {
         if (remote == null && leading.getAsBoolean()) { // fast path for the usual case
             return local.execute(request);
         }
-        Session place = transactionOwner();
-        if (place != null) {
-            return mapCursors(place, place.execute(request));
+        Session target = transactionOwner();
+        if (target != null) {
+            return mapCursors(target, target.execute(request));
         }
         if (isReading(request)) {
             Session reader = lastWriter != null && readsSessionState(request) ? lastWriter : local;
             return mapCursors(reader, reader.execute(withReadYourWrites(request)));
         }
-        place = leading.getAsBoolean() ? local : remote();
-        lastWriter = place;
-        wroteRemotely |= place != local;
-        return mapCursors(place, place.execute(withReadYourWrites(request)));
+        target = leading.getAsBoolean() ? local : remote();
+        lastWriter = target;
+        wroteRemotely |= target != local;
+        return mapCursors(target, target.execute(withReadYourWrites(request)));
     }
 
     private static boolean isReading(Request request) {
@@ -113,8 +113,8 @@ final class MemberSession implements Session {
     // The local session and the leader's session number their cursors independently. To keep the ids distinct, the
     // leader's are negated.
 
-    private Results mapCursors(Session place, Results results) {
-        return place == local
+    private Results mapCursors(Session target, Results results) {
+        return target == local
                 ? results
                 : new Results(
                         results.all().stream().map(MemberSession::mapCursors).toList());
@@ -148,15 +148,15 @@ final class MemberSession implements Session {
 
     @Override
     public Description describe(String sql) throws SessionException {
-        Session place = transactionOwner();
-        return (place == null ? local : place).describe(sql);
+        Session target = transactionOwner();
+        return (target == null ? local : target).describe(sql);
     }
 
     @Override
     public void begin(Transaction transaction) throws SessionException {
-        Session place = transactionOwner();
-        if (place != null) {
-            place.begin(transaction); // fails: a transaction is already open
+        Session target = transactionOwner();
+        if (target != null) {
+            target.begin(transaction); // fails: a transaction is already open
         } else if (transaction.readOnly() || leading.getAsBoolean()) {
             local.begin(withReadYourWrites(transaction));
         } else {
@@ -168,17 +168,17 @@ final class MemberSession implements Session {
 
     @Override
     public void commit() throws SessionException {
-        Session place = transactionOwner();
-        if (place != null) {
-            place.commit();
+        Session target = transactionOwner();
+        if (target != null) {
+            target.commit();
         }
     }
 
     @Override
     public void rollback() throws SessionException {
-        Session place = transactionOwner();
-        if (place != null) {
-            place.rollback();
+        Session target = transactionOwner();
+        if (target != null) {
+            target.rollback();
         }
     }
 
@@ -198,8 +198,8 @@ final class MemberSession implements Session {
 
     @Override
     public boolean answers(int timeoutMillis) {
-        Session place = transactionOwner();
-        return (place == null ? local : place).answers(timeoutMillis);
+        Session target = transactionOwner();
+        return (target == null ? local : target).answers(timeoutMillis);
     }
 
     @Override

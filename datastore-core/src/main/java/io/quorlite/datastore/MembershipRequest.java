@@ -54,8 +54,8 @@ record MembershipRequest(Verb verb, long number, long memberId, String address) 
     }
 
     /** Returns whether the encoded request is a membership change request. */
-    static boolean matches(byte[] question) {
-        return question.length >= HEAD_BYTES && question[0] == VERSION;
+    static boolean matches(byte[] request) {
+        return request.length >= HEAD_BYTES && request[0] == VERSION;
     }
 
     /**
@@ -63,15 +63,15 @@ record MembershipRequest(Verb verb, long number, long memberId, String address) 
      *
      * @throws IllegalArgumentException if this release does not know the request's type of change
      */
-    static MembershipRequest decode(byte[] order) {
-        if (order[1] < 0 || order[1] >= Verb.values().length) {
+    static MembershipRequest decode(byte[] request) {
+        if (request[1] < 0 || request[1] >= Verb.values().length) {
             throw new IllegalArgumentException("unknown type of membership change request");
         }
         return new MembershipRequest(
-                Verb.values()[order[1]],
-                ByteBuffer.wrap(order, 2, 8).getLong(),
-                ByteBuffer.wrap(order, 10, 8).getLong(),
-                new String(order, HEAD_BYTES, order.length - HEAD_BYTES, StandardCharsets.UTF_8));
+                Verb.values()[request[1]],
+                ByteBuffer.wrap(request, 2, 8).getLong(),
+                ByteBuffer.wrap(request, 10, 8).getLong(),
+                new String(request, HEAD_BYTES, request.length - HEAD_BYTES, StandardCharsets.UTF_8));
     }
 
     static byte[] notLeader() {
@@ -82,19 +82,19 @@ record MembershipRequest(Verb verb, long number, long memberId, String address) 
         return new byte[] {IN_PROGRESS};
     }
 
-    static byte[] answer(MemberOutcome outcome) {
+    static byte[] encodeOutcome(MemberOutcome outcome) {
         return new byte[] {(byte) (OUTCOMES + outcome.ordinal())};
     }
 
-    static boolean isInProgress(byte[] answer) {
-        return answer[0] == IN_PROGRESS;
+    static boolean isInProgress(byte[] response) {
+        return response[0] == IN_PROGRESS;
     }
 
-    static boolean isOutcome(byte[] answer) {
-        return answer[0] >= OUTCOMES;
+    static boolean isOutcome(byte[] response) {
+        return response[0] >= OUTCOMES;
     }
 
-    static MemberOutcome outcome(byte[] answer) {
-        return MemberOutcome.values()[answer[0] - OUTCOMES];
+    static MemberOutcome outcome(byte[] response) {
+        return MemberOutcome.values()[response[0] - OUTCOMES];
     }
 }

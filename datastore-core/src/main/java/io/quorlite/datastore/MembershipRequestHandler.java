@@ -32,7 +32,7 @@ final class MembershipRequestHandler {
      * The maximum age of a voter's last response for that voter to count as reachable when the leader checks whether a
      * removal keeps the quorum.
      */
-    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(1);
 
     /** The fraction of the leader's committed log that a learner needs for promotion; the same as in etcd. */
     private static final double READY_SHARE = 0.9;
@@ -68,44 +68,44 @@ final class MembershipRequestHandler {
         quorumChecks.stop(reason);
     }
 
-    CompletableFuture<byte[]> answer(MembershipRequest order) {
+    CompletableFuture<byte[]> handle(MembershipRequest request) {
         if (!replication.status().isLeader()) {
             return CompletableFuture.completedFuture(MembershipRequest.notLeader());
         }
         if (requests.size() >= REMEMBERED_MAX) {
             requests.values().removeIf(CompletableFuture::isDone);
         }
-        CompletableFuture<byte[]> answer = requests.computeIfAbsent(order, this::begin);
-        if (!answer.isDone()) {
+        CompletableFuture<byte[]> response = requests.computeIfAbsent(request, this::begin);
+        if (!response.isDone()) {
             return CompletableFuture.completedFuture(MembershipRequest.inProgress());
         }
-        requests.remove(order, answer);
-        return answer;
+        requests.remove(request, response);
+        return response;
     }
 
     /**
      * Starts a membership change, and completes with the encoded response. Any failure other than a definite rejection
      * yields a response that makes the requester retry.
      */
-    private CompletableFuture<byte[]> begin(MembershipRequest order) {
-        return execute(order)
-                .thenApply(MembershipRequest::answer)
+    private CompletableFuture<byte[]> begin(MembershipRequest request) {
+        return execute(request)
+                .thenApply(MembershipRequest::encodeOutcome)
                 .exceptionally(failure -> MembershipRequest.notLeader());
     }
 
-    private CompletableFuture<MemberOutcome> execute(MembershipRequest order) {
+    private CompletableFuture<MemberOutcome> execute(MembershipRequest request) {
         Optional<Member> member = replication.members().stream()
-                .filter(each -> each.id() == order.memberId())
+                .filter(each -> each.id() == request.memberId())
                 .findFirst();
         if (member.isEmpty()) {
             return CompletableFuture.completedFuture(MemberOutcome.NO_SUCH_MEMBER);
         }
-        return switch (order.verb()) {
+        return switch (request.verb()) {
             case REMOVE -> remove(member.get());
             case PROMOTE -> promote(member.get());
             case MOVE ->
                 replication
-                        .changeMember(new MemberChange.Move(order.memberId(), order.target()))
+                        .changeMember(new MemberChange.Move(request.memberId(), request.target()))
                         .thenApply(done -> MemberOutcome.DONE);
         };
     }
@@ -139,12 +139,12 @@ final class MembershipRequestHandler {
      * may be from a voter that has since stopped.
      */
     private CompletableFuture<Boolean> allowed(Action action, long memberId) {
-        long askedNanos = nanoClock.getAsLong();
+        long startNanos = nanoClock.getAsLong();
         return quorumChecks
                 .call(
                         () -> {
-                            Duration since = Duration.ofNanos(nanoClock.getAsLong() - askedNanos);
-                            return members.refusal(action, memberId, since.compareTo(FRESH) < 0 ? since : FRESH)
+                            Duration since = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
+                            return members.refusal(action, memberId, since.compareTo(RESPONSE_AGE_MAX) < 0 ? since : RESPONSE_AGE_MAX)
                                     .<CompletableFuture<Boolean>>map(reason -> CompletableFuture.failedFuture(
                                             new ReplicationException(ReplicationException.Kind.OVERLOADED, reason)))
                                     .orElse(CompletableFuture.completedFuture(true));
@@ -166,7 +166,7 @@ final class MembershipRequestHandler {
         }
         return attributes
                 .requestVoterRole(member.id())
-                .thenCompose(wished -> members.promote(member.id()))
+                .thenCompose(recorded -> members.promote(member.id()))
                 .handle((done, failure) -> outcome(failure, MemberOutcome.NOT_IN_SYNC))
                 .thenCompose(each -> each);
     }

@@ -33,20 +33,20 @@ final class NamedDatabase implements SessionSource {
 
     @Override
     public Session open() throws SessionException {
-        SqlDatabase there = databases.database(name);
-        if (there == null) {
-            there = findOrCreate();
+        SqlDatabase database = databases.database(name);
+        if (database == null) {
+            database = findOrCreate();
         }
-        return databases.session(there);
+        return databases.session(database);
     }
 
     private SqlDatabase findOrCreate() throws SessionException {
         await(create ? databases.create(name) : databases.sync());
-        SqlDatabase there = databases.database(name);
-        if (there == null) {
+        SqlDatabase database = databases.database(name);
+        if (database == null) {
             throw new SessionException(Condition.NO_DATABASE, "there is no database \"" + name + "\"");
         }
-        return there;
+        return database;
     }
 
     private static void await(CompletableFuture<?> done) throws SessionException {
@@ -56,13 +56,13 @@ final class NamedDatabase implements SessionSource {
             Thread.currentThread().interrupt();
             throw new SessionException(Condition.CANCELLED, "interrupted while looking up or creating the database");
         } catch (ExecutionException e) {
-            DatastoreException refusal = ExceptionMapper.of(e);
-            Condition condition = switch (refusal.kind()) {
+            DatastoreException error = ExceptionMapper.of(e);
+            Condition condition = switch (error.kind()) {
                 case MEMBERSHIP -> Condition.REFUSED;
                 case NO_SPACE -> Condition.NO_SPACE;
                 default -> Condition.UNREACHABLE; // even if the creation may still commit; a retry finds it
             };
-            throw new SessionException(condition, String.valueOf(refusal.getMessage()));
+            throw new SessionException(condition, String.valueOf(error.getMessage()));
         }
     }
 

@@ -32,7 +32,7 @@ final class NodeFailure implements Consumer<Throwable> {
     private final List<Stop> stops = new ArrayList<>(); // guarded by this
     private @Nullable Throwable cause; // guarded by this
     private volatile @Nullable Thread notifyingThread;
-    private volatile Predicate<CorruptDatabaseException> repairHandler = damage -> false;
+    private volatile Predicate<CorruptDatabaseException> repairHandler = corruption -> false;
 
     /**
      * Creates the fatal-error handler of a member.
@@ -50,13 +50,13 @@ final class NodeFailure implements Consumer<Throwable> {
      * has already failed.
      */
     void onFailure(Stop stop) {
-        Throwable happened;
+        Throwable error;
         synchronized (this) {
             stops.add(stop);
-            happened = cause;
+            error = cause;
         }
-        if (happened != null) {
-            stop.stop(reason(happened), happened);
+        if (error != null) {
+            stop.stop(reason(error), error);
         }
     }
 
@@ -64,20 +64,20 @@ final class NodeFailure implements Consumer<Throwable> {
      * Sets the handler for database corruption. If the handler returns true, it repairs the database and the member
      * does not stop.
      */
-    void setRepairHandler(Predicate<CorruptDatabaseException> mending) {
-        this.repairHandler = mending;
+    void setRepairHandler(Predicate<CorruptDatabaseException> handler) {
+        this.repairHandler = handler;
     }
 
     @Override
-    public void accept(Throwable happened) {
-        if (!(happened instanceof CorruptDatabaseException damage) || !repairHandler.test(damage)) {
-            stop(happened);
+    public void accept(Throwable error) {
+        if (!(error instanceof CorruptDatabaseException corruption) || !repairHandler.test(corruption)) {
+            stop(error);
         }
     }
 
     /** Stops the member because of {@code happened}, without attempting a repair. */
-    void stop(Throwable happened) {
-        Throwable failure = FullDisk.explain(directory, happened);
+    void stop(Throwable error) {
+        Throwable failure = FullDisk.explain(directory, error);
         List<Stop> due;
         synchronized (this) {
             if (cause != null) {

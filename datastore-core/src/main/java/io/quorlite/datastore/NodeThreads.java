@@ -31,7 +31,7 @@ final class NodeThreads implements AutoCloseable {
      * The limit on queued tasks that save the data replaced by an online restore as a backup file. A rejected task runs
      * after the member's next start.
      */
-    private static final int WAITING_FORMER_MAX = 16;
+    private static final int WAITING_CONVERSIONS_MAX = 16;
 
     /**
      * The maximum number of threads for SQL databases' background work, such as applying log entries. It is high
@@ -48,7 +48,7 @@ final class NodeThreads implements AutoCloseable {
     private final ExecutorService reads;
     private final ExecutorService lists;
     private final ExecutorService hashes;
-    private final ExecutorService formerData;
+    private final ExecutorService preRestoreData;
     private final ExecutorService sql;
     private final ExecutorService watches;
     private final ScheduledExecutorService timer;
@@ -58,7 +58,7 @@ final class NodeThreads implements AutoCloseable {
             ExecutorService reads,
             ExecutorService lists,
             ExecutorService hashes,
-            ExecutorService formerData,
+            ExecutorService preRestoreData,
             ExecutorService sql,
             ExecutorService watches,
             ScheduledExecutorService timer,
@@ -66,7 +66,7 @@ final class NodeThreads implements AutoCloseable {
         this.reads = reads;
         this.lists = lists;
         this.hashes = hashes;
-        this.formerData = formerData;
+        this.preRestoreData = preRestoreData;
         this.sql = sql;
         this.watches = watches;
         this.timer = timer;
@@ -78,7 +78,7 @@ final class NodeThreads implements AutoCloseable {
                 bounded(node + "-read", readThreads, WAITING_READS_MAX),
                 withIdleTimeout(bounded(node + "-list", readThreads, WAITING_READS_MAX)),
                 withIdleTimeout(bounded(node + "-hash", 1, WAITING_HASHES_MAX)),
-                withIdleTimeout(bounded(node + "-former-data", 1, WAITING_FORMER_MAX)),
+                withIdleTimeout(bounded(node + "-former-data", 1, WAITING_CONVERSIONS_MAX)),
                 new GrowingPool(
                         SQL_THREADS_MAX,
                         WAITING_SQL_MAX,
@@ -120,8 +120,8 @@ final class NodeThreads implements AutoCloseable {
      * Returns the pool that saves the data replaced by an online restore as a backup file. That can take minutes, and
      * resumes after a restart.
      */
-    ExecutorService formerData() {
-        return formerData;
+    ExecutorService preRestoreData() {
+        return preRestoreData;
     }
 
     /** Returns the pool for SQL databases' background work: applying log entries and disk maintenance. */
@@ -151,7 +151,7 @@ final class NodeThreads implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdown(); // not shutdownNow: an interrupt would close a file that a task is writing
-        formerData.shutdownNow();
+        preRestoreData.shutdownNow();
         maintenance.shutdown();
         sql.shutdown();
         watches.shutdown();
@@ -164,7 +164,7 @@ final class NodeThreads implements AutoCloseable {
         awaitEnd(reads);
         awaitEnd(lists);
         awaitEnd(hashes);
-        awaitEnd(formerData);
+        awaitEnd(preRestoreData);
     }
 
     private static ThreadPoolExecutor bounded(String name, int threads, int waitingMax) {

@@ -29,15 +29,15 @@ final class OpenedParts {
     }
 
     private void closeAll(Exception reason) {
-        boolean written = false;
+        boolean logMayBeWriting = false;
         for (AutoCloseable part : parts) {
-            if (written && part instanceof DataDirectory) {
+            if (logMayBeWriting && part instanceof DataDirectory) {
                 continue; // keep the directory locked while the Raft log may still write to it
             }
             try {
                 part.close();
             } catch (Exception e) {
-                written |= part instanceof Replication;
+                logMayBeWriting |= part instanceof Replication;
                 reason.addSuppressed(e);
             }
         }

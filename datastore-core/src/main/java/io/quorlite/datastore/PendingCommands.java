@@ -19,7 +19,7 @@ final class PendingCommands {
     /** The in-flight log entry that carries a command. */
     interface InFlightEntry {
         /** Called when one of this log entry's commands has its result or has failed. */
-        void answered();
+        void commandCompleted();
     }
 
     /** A command whose caller is waiting for the result. */
@@ -100,7 +100,7 @@ final class PendingCommands {
             waiting.remove(sequence);
             waitingBytes -= removed.bytes;
         } else {
-            removed.entry.answered();
+            removed.entry.commandCompleted();
         }
         return removed;
     }

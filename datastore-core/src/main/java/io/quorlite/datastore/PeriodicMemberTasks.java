@@ -26,13 +26,13 @@ final class PeriodicMemberTasks {
     private static final long ALARMS_MILLIS = 1_000;
 
     /** The interval between checks for an online restore whose backup upload has stalled. */
-    private static final long ABANDONED_MILLIS = 1_000;
+    private static final long ABANDONED_RESTORE_MILLIS = 1_000;
 
     /** The interval between checks for idle SQL databases whose files can be closed. */
     private static final long IDLE_SQL_MILLIS = 60_000;
 
     /** The interval between checks for backup downloads that take too long. */
-    private static final long SENT_BACKUPS_MILLIS = 10_000;
+    private static final long STALLED_DOWNLOADS_MILLIS = 10_000;
 
     private final LogParts log;
     private final HealthParts health;
@@ -59,30 +59,30 @@ final class PeriodicMemberTasks {
             MemberNode node,
             SqlParts sql,
             AuthTokens tokens,
-            PeriodicFlush saves,
+            PeriodicFlush flush,
             ScheduledExecutorService timer,
             Consumer<Throwable> fatal) {
-        PeriodicMemberTasks routine = new PeriodicMemberTasks(node, fatal);
-        PeriodicTasks regular = new PeriodicTasks(routine::guarded);
-        regular.every(TICK_MILLIS, routine::tick);
-        regular.every(LeaseKeeper.TICK_MILLIS, routine::expireLeases);
-        regular.every(RoleKeeper.TICK_MILLIS, node.group()::poll);
-        regular.every(ANNOUNCE_MILLIS, routine::announce);
-        regular.every(FULL_DISKS_MILLIS, node.health().fullDisks()::tick);
-        regular.every(IndexQuota.TICK_MILLIS, node.health().index()::tick);
-        regular.every(ALARMS_MILLIS, node.health().alarms()::tick);
-        regular.every(VersionKeeper.TICK_MILLIS, node.versionKeeper()::tick);
-        regular.every(HashCheck.TICK_MILLIS, node.integrity().check()::tick);
-        regular.every(Scrub.TICK_MILLIS, node.integrity().scrub()::tick);
-        regular.every(SENT_BACKUPS_MILLIS, node.backups().calls()::closeStalledDownloads);
-        regular.every(SENT_BACKUPS_MILLIS, sql.files()::closeStalledDownloads);
-        regular.every(SqlRebuild.TICK_MILLIS, sql.rebuild()::tick);
-        regular.every(AuthTokens.SWEEP_MILLIS, tokens::sweep);
-        regular.every(IDLE_SQL_MILLIS, sql.replicas()::closeIdle);
-        regular.every(LeaderSessions.TICK_MILLIS, sql.leaderSessions()::tick);
-        regular.every(ABANDONED_MILLIS, node.backups().abandoned()::tick);
-        regular.every(PeriodicFlush.TICK_MILLIS, saves::tick);
-        regular.start(timer);
+        PeriodicMemberTasks tasks = new PeriodicMemberTasks(node, fatal);
+        PeriodicTasks schedule = new PeriodicTasks(tasks::guarded);
+        schedule.every(TICK_MILLIS, tasks::tick);
+        schedule.every(LeaseKeeper.TICK_MILLIS, tasks::expireLeases);
+        schedule.every(RoleKeeper.TICK_MILLIS, node.group()::poll);
+        schedule.every(ANNOUNCE_MILLIS, tasks::announce);
+        schedule.every(FULL_DISKS_MILLIS, node.health().fullDisks()::tick);
+        schedule.every(IndexQuota.TICK_MILLIS, node.health().index()::tick);
+        schedule.every(ALARMS_MILLIS, node.health().alarms()::tick);
+        schedule.every(VersionKeeper.TICK_MILLIS, node.versionKeeper()::tick);
+        schedule.every(HashCheck.TICK_MILLIS, node.integrity().check()::tick);
+        schedule.every(Scrub.TICK_MILLIS, node.integrity().scrub()::tick);
+        schedule.every(STALLED_DOWNLOADS_MILLIS, node.backups().calls()::closeStalledDownloads);
+        schedule.every(STALLED_DOWNLOADS_MILLIS, sql.exports()::closeStalledDownloads);
+        schedule.every(SqlRebuild.TICK_MILLIS, sql.rebuild()::tick);
+        schedule.every(AuthTokens.SWEEP_MILLIS, tokens::sweep);
+        schedule.every(IDLE_SQL_MILLIS, sql.replicas()::closeIdle);
+        schedule.every(LeaderSessions.TICK_MILLIS, sql.leaderSessions()::tick);
+        schedule.every(ABANDONED_RESTORE_MILLIS, node.backups().abandoned()::tick);
+        schedule.every(PeriodicFlush.TICK_MILLIS, flush::tick);
+        schedule.start(timer);
     }
 
     private void tick() {

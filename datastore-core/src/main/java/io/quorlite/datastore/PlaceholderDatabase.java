@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The file of an empty database that a member opens at startup if its real database is corrupt or diverged, so that it
  * can join the Raft group and fetch a snapshot. The member still reports the real database's applied index.
  *
- * @param own the real database's file
+ * @param realFile the real database's file
  */
-record PlaceholderDatabase(Path own) {
+record PlaceholderDatabase(Path realFile) {
     Path file() {
-        return DatabaseFiles.sibling(own, ".stand-in");
+        return DatabaseFiles.sibling(realFile, ".stand-in");
     }
 
     void delete() throws IOException {
@@ -31,22 +31,22 @@ record PlaceholderDatabase(Path own) {
      * Returns the applied index and revisions stored in the member's real (corrupt or diverged) database, or null if
      * they cannot be read.
      *
-     * @param outvoted whether the database has diverged but has valid checksums. If so, it is opened normally when
+     * @param diverged whether the database has diverged but has valid checksums. If so, it is opened normally when
      *     read-only inspection fails for lack of disk space or hard links
-     * @param damage the corruption error, to which any error of this call is added as a suppressed exception
+     * @param corruption the corruption error, to which any error of this call is added as a suppressed exception
      */
-    @Nullable StorePosition ownPosition(Store.Factory stores, boolean outvoted, CorruptDatabaseException damage) {
+    @Nullable StorePosition realPosition(Store.Factory stores, boolean diverged, CorruptDatabaseException corruption) {
         try {
-            StorePosition position = stores.position(own);
-            return position == null && outvoted ? opened(stores) : position;
+            StorePosition position = stores.position(realFile);
+            return position == null && diverged ? opened(stores) : position;
         } catch (IOException | RuntimeException e) {
-            damage.addSuppressed(e);
+            corruption.addSuppressed(e);
             return null;
         }
     }
 
     private StorePosition opened(Store.Factory stores) throws IOException {
-        Store store = stores.open(own, 1, failure -> {}); // background failures are irrelevant here
+        Store store = stores.open(realFile, 1, failure -> {}); // background failures are irrelevant here
         try {
             return store.position();
         } finally {

@@ -59,8 +59,8 @@ final class PreRestoreData {
     private void convert() {
         try {
             removeOldest(ReplacedDatabases.of(database)); // replaced database files pile up if conversions keep failing
-            for (Path former : ReplacedDatabases.of(database)) {
-                convert(former);
+            for (Path replaced : ReplacedDatabases.of(database)) {
+                convert(replaced);
             }
             removeOldest(ReplacedDatabases.backups(database));
         } catch (IOException | RuntimeException e) {
@@ -70,22 +70,22 @@ final class PreRestoreData {
         }
     }
 
-    private void convert(Path former) throws IOException {
-        Path backup = ReplacedDatabases.backupOf(database, ReplacedDatabases.revisionAfter(former));
+    private void convert(Path replaced) throws IOException {
+        Path backup = ReplacedDatabases.backupOf(database, ReplacedDatabases.revisionAfter(replaced));
         if (Files.notExists(backup)) {
-            StoreFile.rollBackInterrupted(former);
-            StoreFile.recordAuthState(former);
-            Throttle pace = backups.throttle();
-            int hash = StoreFile.hash(former, pace).hash();
+            StoreFile.rollBackInterrupted(replaced);
+            StoreFile.recordAuthState(replaced);
+            Throttle throttle = backups.throttle();
+            int hash = StoreFile.hash(replaced, throttle).hash();
             BackupFile.write(
-                    former,
-                    ReplacedDatabases.databasesOf(former),
+                    replaced,
+                    ReplacedDatabases.databasesOf(replaced),
                     backup,
-                    backups.describe(StoreFile.position(former), hash),
-                    pace);
+                    backups.describe(StoreFile.position(replaced), hash),
+                    throttle);
             log.info("saved the pre-restore data as the backup {}", backup);
         }
-        ReplacedDatabases.delete(former);
+        ReplacedDatabases.delete(replaced);
     }
 
     private static void removeOldest(List<Path> files) throws IOException {

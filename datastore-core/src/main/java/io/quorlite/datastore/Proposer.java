@@ -117,23 +117,23 @@ final class Proposer {
         return propose(new Command.InTerm(term, command), false, true);
     }
 
-    private CompletableFuture<Outcome> propose(Command command, boolean again, boolean patient) {
+    private CompletableFuture<Outcome> propose(Command command, boolean resend, boolean ignoreBacklog) {
         int bytes = CommandCost.bytes(command);
         int operations = CommandCost.operations(command);
         Pending added;
         synchronized (lock) {
             long now = nanoClock.getAsLong();
-            DatastoreException refusal = refusal(bytes);
-            if (refusal == null && !patient && isBacklogged(now)) {
-                refusal = new DatastoreException(
+            DatastoreException rejection = rejection(bytes);
+            if (rejection == null && !ignoreBacklog && isBacklogged(now)) {
+                rejection = new DatastoreException(
                         Kind.OVERLOADED,
                         "this member is overloaded: queued writes have waited half of the request timeout to be proposed");
             }
-            if (refusal != null) {
-                return CompletableFuture.failedFuture(refusal);
+            if (rejection != null) {
+                return CompletableFuture.failedFuture(rejection);
             }
             RequestId id = new RequestId(origin, ++lastSequence);
-            added = new Pending(new Proposal(id, command), again, bytes, operations, now + timeoutNanos);
+            added = new Pending(new Proposal(id, command), resend, bytes, operations, now + timeoutNanos);
             pending.add(added);
         }
         send();
@@ -156,23 +156,23 @@ final class Proposer {
      * @param results the outcomes, parallel to {@code proposals}
      */
     void applied(long term, List<Proposal> proposals, List<Outcome> results) {
-        List<Runnable> answers = new ArrayList<>(proposals.size());
+        List<Runnable> completions = new ArrayList<>(proposals.size());
         synchronized (lock) {
             if (term > appliedTerm) {
                 appliedTerm = term;
-                failEarlierTerms(answers);
+                failEarlierTerms(completions);
             }
             for (int i = 0; i < proposals.size(); i++) {
                 RequestId id = proposals.get(i).id();
                 Pending done = isOwn(id) ? remove(id.sequence()) : null;
                 if (done != null) {
                     Outcome result = results.get(i);
-                    answers.add(() -> done.result.complete(result));
+                    completions.add(() -> done.result.complete(result));
                 }
             }
         }
         send(); // first, so that replication proceeds while callbacks run
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
     }
 
     /**
@@ -180,7 +180,7 @@ final class Proposer {
      * snapshot and will not apply their entries individually. The futures are completed later, by {@link #expire}: a
      * callback may close the store, which would deadlock the thread that installs the snapshot.
      */
-    void streamInterrupted() {
+    void failSentAsUnknown() {
         synchronized (lock) {
             for (Pending command : pending.sent()) {
                 fail(
@@ -202,14 +202,14 @@ final class Proposer {
 
     /** Fails the commands whose deadline has passed. Call it periodically. */
     void expire() {
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         synchronized (lock) {
-            takeDeferred(answers);
+            takeDeferred(completions);
             for (Pending command : pending.expired(nanoClock.getAsLong())) {
-                fail(command, timedOut(command), answers);
+                fail(command, timedOut(command), completions);
             }
         }
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
         send();
     }
 
@@ -228,7 +228,7 @@ final class Proposer {
     }
 
     /** Rejects new commands from now on. Pending commands continue. */
-    void refuse(DatastoreException reason) {
+    void rejectNewCommands(DatastoreException reason) {
         synchronized (lock) {
             refused = reason;
         }
@@ -253,25 +253,25 @@ final class Proposer {
      * others with {@code reason}.
      */
     void stop(DatastoreException reason) {
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         synchronized (lock) {
             stopped = reason;
-            takeDeferred(answers);
+            takeDeferred(completions);
             for (Pending command : pending.all()) {
-                DatastoreException answer =
+                DatastoreException error =
                         command.isSent() ? unknown("the store stopped before the outcome was known") : reason;
-                fail(command, answer, answers);
+                fail(command, error, completions);
             }
         }
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
     }
 
-    private void takeDeferred(List<Runnable> answers) {
-        answers.addAll(deferredCompletions);
+    private void takeDeferred(List<Runnable> completions) {
+        completions.addAll(deferredCompletions);
         deferredCompletions.clear();
     }
 
-    private @Nullable DatastoreException refusal(int bytes) {
+    private @Nullable DatastoreException rejection(int bytes) {
         if (stopped != null) {
             return stopped;
         }
@@ -364,10 +364,10 @@ final class Proposer {
         }
     }
 
-    private void failEarlierTerms(List<Runnable> answers) {
+    private void failEarlierTerms(List<Runnable> completions) {
         for (Pending command : pending.sent()) {
             if (command.entry instanceof Entry entry && entry.isOvertaken()) {
-                fail(command, overtaken(), answers);
+                fail(command, overtaken(), completions);
             }
         }
     }
@@ -376,10 +376,10 @@ final class Proposer {
         return new DatastoreException(Kind.LEADER_CHANGED, "the leader changed before the command was replicated");
     }
 
-    private void fail(Pending command, DatastoreException reason, List<Runnable> answers) {
+    private void fail(Pending command, DatastoreException reason, List<Runnable> completions) {
         if (remove(command.sequence()) != null) {
             failed++;
-            answers.add(() -> command.result.completeExceptionally(reason));
+            completions.add(() -> command.result.completeExceptionally(reason));
         }
     }
 
@@ -394,13 +394,13 @@ final class Proposer {
     /** The commands that are in flight in one log entry. Mutable fields are guarded by the proposer's lock. */
     private final class Entry implements ProposalListener, PendingCommands.InFlightEntry {
         private final List<Pending> commands;
-        private int unanswered;
+        private int incomplete;
         private boolean holdsSlot = true; // whether it counts against IN_FLIGHT_MAX
         private long sentTerm; // 0 until known
 
         Entry(List<Pending> commands) {
             this.commands = commands;
-            this.unanswered = commands.size();
+            this.incomplete = commands.size();
             commands.forEach(command -> command.entry = this);
         }
 
@@ -420,42 +420,42 @@ final class Proposer {
         }
 
         @Override
-        public void answered() {
-            if (--unanswered == 0) {
+        public void commandCompleted() {
+            if (--incomplete == 0) {
                 releaseSlot();
             }
         }
 
         @Override
         public void sent(long term) {
-            List<Runnable> answers = new ArrayList<>();
+            List<Runnable> completions = new ArrayList<>();
             synchronized (lock) {
                 sentTerm = term;
                 if (isOvertaken()) { // a later term's entry was applied before this callback
-                    open().forEach(command -> fail(command, overtaken(), answers));
+                    open().forEach(command -> fail(command, overtaken(), completions));
                 }
             }
-            answers.forEach(Runnable::run);
+            completions.forEach(Runnable::run);
             send();
         }
 
         @Override
         public void refused(ReplicationException reason) {
-            List<Runnable> answers = new ArrayList<>();
+            List<Runnable> completions = new ArrayList<>();
             synchronized (lock) {
                 List<Pending> returned = open();
                 releaseSlot();
-                boolean again = stopped == null && isLeaderUnavailable(reason.kind());
-                leaderless |= again;
+                boolean resend = stopped == null && isLeaderUnavailable(reason.kind());
+                leaderless |= resend;
                 for (Pending command : returned) {
-                    if (again && command.resendable) {
+                    if (resend && command.resendable) {
                         pending.queue(command);
                     } else {
-                        fail(command, ExceptionMapper.ofReplication(reason), answers);
+                        fail(command, ExceptionMapper.ofReplication(reason), completions);
                     }
                 }
             }
-            answers.forEach(Runnable::run);
+            completions.forEach(Runnable::run);
             send();
         }
 

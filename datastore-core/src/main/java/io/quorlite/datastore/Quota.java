@@ -6,7 +6,7 @@ final class Quota {
      * Caps the size remembered for a rejected write at the quota divided by this number. The quota alarm stays active
      * until that size would fit, so without the cap one huge write could keep it active forever.
      */
-    private static final int WANTED_SHARE = 10;
+    private static final int REJECTED_GROWTH_DIVISOR = 10;
 
     private volatile long bytes;
     /** The bytes that the largest rejected write would have added; reset to 0 once that write would fit. */
@@ -36,7 +36,7 @@ final class Quota {
         if (growth == 0 || inUse + growth < bytes) {
             return true;
         }
-        rejectedGrowth = Math.max(rejectedGrowth, Math.min(growth, bytes / WANTED_SHARE));
+        rejectedGrowth = Math.max(rejectedGrowth, Math.min(growth, bytes / REJECTED_GROWTH_DIVISOR));
         return false;
     }
 

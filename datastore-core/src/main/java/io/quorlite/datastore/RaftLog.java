@@ -25,7 +25,7 @@ final class RaftLog {
      */
     private static final int SEGMENTS_ON_DISK = 64;
 
-    private static final long SEGMENT_BYTES_LEAST = 1 << 20;
+    private static final long SEGMENT_BYTES_MIN = 1 << 20;
 
     private RaftLog() {}
 
@@ -60,7 +60,7 @@ final class RaftLog {
      * could fill the disk.
      */
     static long segmentBytes(DatastoreConfig config, long diskBytes) {
-        return Math.min(config.logSegmentBytes(), Math.max(SEGMENT_BYTES_LEAST, diskBytes / SEGMENTS_ON_DISK));
+        return Math.min(config.logSegmentBytes(), Math.max(SEGMENT_BYTES_MIN, diskBytes / SEGMENTS_ON_DISK));
     }
 
     private static Member as(boolean learner, Member self) {

@@ -34,7 +34,7 @@ final class Rebuild implements AutoCloseable {
     private static final long PAUSE_MILLIS = 1_000;
 
     /** The retry delay after receiving a corrupt snapshot, which gives the leader time to detect its own corruption. */
-    private static final long BAD_COPY_PAUSE_MILLIS = 30_000;
+    private static final long CORRUPT_SNAPSHOT_PAUSE_MILLIS = 30_000;
 
     /**
      * The minimum delay before a member that has diverged again fetches another snapshot, as a multiple of the last
@@ -72,10 +72,10 @@ final class Rebuild implements AutoCloseable {
 
     private final String name;
     private final StoreState state;
-    private final StoreSnapshots copies;
+    private final StoreSnapshots snapshots;
     private final AppliedIndex applied;
     private final Replication replication;
-    private final BooleanSupplier possible;
+    private final BooleanSupplier canFetchSnapshot;
     private final Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict;
     private final Service service;
     private final Runnable replaced;
@@ -91,7 +91,7 @@ final class Rebuild implements AutoCloseable {
     /**
      * Creates the component that replaces a corrupt database.
      *
-     * @param possible whether other members exist that can send a snapshot
+     * @param canFetchSnapshot whether other members exist that can send a snapshot
      * @param leaderVerdict asks the leader whether its data, and this member's, matches the majority's
      * @param replaced runs after the database was replaced, before any entry is applied to it
      * @param fatal receives errors that must stop the member
@@ -99,20 +99,20 @@ final class Rebuild implements AutoCloseable {
     Rebuild(
             String name,
             StoreState state,
-            StoreSnapshots copies,
+            StoreSnapshots snapshots,
             AppliedIndex applied,
             Replication replication,
-            BooleanSupplier possible,
+            BooleanSupplier canFetchSnapshot,
             Supplier<CompletableFuture<HashRequest.Response>> leaderVerdict,
             Service service,
             Runnable replaced,
             Consumer<Throwable> fatal) {
         this.name = name;
         this.state = state;
-        this.copies = copies;
+        this.snapshots = snapshots;
         this.applied = applied;
         this.replication = replication;
-        this.possible = possible;
+        this.canFetchSnapshot = canFetchSnapshot;
         this.leaderVerdict = leaderVerdict;
         this.service = service;
         this.replaced = replaced;
@@ -125,7 +125,7 @@ final class Rebuild implements AutoCloseable {
     }
 
     static DatastoreException outOfService() {
-        return DatastoreException.askAnother(
+        return DatastoreException.retryOnAnotherMember(
                 Kind.CORRUPT,
                 "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on"
                         + " another member");
@@ -138,9 +138,9 @@ final class Rebuild implements AutoCloseable {
      * @throws CorruptDatabaseException if no other member can send a snapshot
      * @throws IOException if the member was stopped meanwhile; the cause gives the reason
      */
-    void await(CorruptDatabaseException damage) throws IOException {
-        if (!atStart.isDone() && !begin(damage)) {
-            throw damage;
+    void await(CorruptDatabaseException corruption) throws IOException {
+        if (!atStart.isDone() && !begin(corruption)) {
+            throw corruption;
         }
         try {
             atStart.get();
@@ -149,7 +149,7 @@ final class Rebuild implements AutoCloseable {
                     "the corrupt database could not be replaced with the leader's snapshot", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the corrupt database was being replaced", damage);
+            throw new IOException("interrupted while the corrupt database was being replaced", corruption);
         }
     }
 
@@ -158,26 +158,26 @@ final class Rebuild implements AutoCloseable {
      *
      * @return true if the database will be replaced; false if the member has to stop
      */
-    boolean begin(CorruptDatabaseException damage) {
+    boolean begin(CorruptDatabaseException corruption) {
         DatastoreException reason;
-        Thread begun;
+        Thread thread;
         synchronized (this) {
             if (worker != null) {
                 return true; // already rebuilding
             }
-            if (closed || !possible.getAsBoolean()) {
+            if (closed || !canFetchSnapshot.getAsBoolean()) {
                 return false;
             }
             reason = outOfService();
             state.takeOutOfService(reason);
-            begun = new Thread(this::run, name + "-rebuild");
-            begun.setDaemon(true);
-            worker = begun;
+            thread = new Thread(this::run, name + "-rebuild");
+            thread.setDaemon(true);
+            worker = thread;
         }
-        log.error("{} is out of service until it has installed the leader's snapshot: {}", name, damage.getMessage());
+        log.error("{} is out of service until it has installed the leader's snapshot: {}", name, corruption.getMessage());
         applied.pause(reason);
         service.suspend(reason);
-        begun.start();
+        thread.start();
         return true;
     }
 
@@ -238,7 +238,7 @@ final class Rebuild implements AutoCloseable {
                 await(replication.transferLeadership(0));
                 return PAUSE_MILLIS;
             }
-            HashVerdict leader = await(leaderVerdict.get()).leader();
+            HashVerdict leader = await(leaderVerdict.get()).leaderVerdict();
             if (!isTrusted(leader, voters())) {
                 logObstacle(
                         leader == HashVerdict.DIFFERENT
@@ -246,22 +246,22 @@ final class Rebuild implements AutoCloseable {
                                 : "the leader is still comparing its data with the other voters'; start any voter that is down");
                 return PAUSE_MILLIS;
             }
-            if (System.nanoTime() - backoffEndNanos < 0 && state.outvoted().isSet()) {
+            if (System.nanoTime() - backoffEndNanos < 0 && state.divergedMarker().isSet()) {
                 logObstacle("this member diverged again soon after its last rebuild, so the next one is delayed;"
                         + " check this machine for faults");
                 return PAUSE_MILLIS;
             }
-            long least = applied.get();
+            long minimumIndex = applied.get();
             long begunNanos = System.nanoTime();
             await(replication.fetchDatabase(
-                    least, copy -> copies.install(copy, keys -> state.replaceCorrupt(keys, least))));
+                    minimumIndex, copy -> snapshots.install(copy, keys -> state.replaceCorrupt(keys, minimumIndex))));
             long endedNanos = System.nanoTime();
             backoffEndNanos = endedNanos + BACKOFF_FACTOR * (endedNanos - begunNanos);
             return 0;
         } catch (ExecutionException | IOException | RuntimeException e) {
             Throwable reason = ExceptionMapper.unwrap(e);
             logObstacle(String.valueOf(reason.getMessage()));
-            return reason instanceof CorruptDatabaseException ? BAD_COPY_PAUSE_MILLIS : PAUSE_MILLIS;
+            return reason instanceof CorruptDatabaseException ? CORRUPT_SNAPSHOT_PAUSE_MILLIS : PAUSE_MILLIS;
         }
     }
 

@@ -140,8 +140,8 @@ final class RestoreCalls {
                     send(id, new BackupChunkReader(file, backup.bytes(), sha256, CHUNK_BYTES), backup.bytes(), sent);
             long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
             loading = true;
-            boolean taken = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
-            require(taken || state.revision() >= revision); // an attempt with a lost response may have been applied
+            boolean accepted = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
+            require(accepted || state.revision() >= revision); // an attempt with a lost response may have been applied
             return revision;
         } catch (CompletionException e) {
             throw ExceptionMapper.of(e);
@@ -158,18 +158,18 @@ final class RestoreCalls {
      * data. See {@link Datastore#planRestore}.
      */
     RestorePlan plan(BackupFacts backup, long bump) {
-        List<String> silent = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
         try {
             long current = reads.check().join();
-            Map<Long, String> answers = ask(new RestorePreflight.Request(
+            Map<Long, String> responses = runPreflight(new RestorePreflight.Request(
                     ThreadLocalRandom.current().nextLong(), backup.bytes(), backup.schema(), backup.indexBytes()));
             for (Member member : replication.members()) {
-                String answer = answers.get(member.id());
-                if (answer == null) {
-                    silent.add(member.name());
-                } else if (!answer.isEmpty()) {
-                    obstacles.add(member.name() + " " + answer);
+                String response = responses.get(member.id());
+                if (response == null) {
+                    unreachable.add(member.name());
+                } else if (!response.isEmpty()) {
+                    obstacles.add(member.name() + " " + response);
                 }
             }
             return new RestorePlan(
@@ -178,7 +178,7 @@ final class RestoreCalls {
                     state.tryCount(KeyRange.all()),
                     backup.clusterId() == 0
                             || backup.clusterId() == state.position().clusterId(),
-                    silent,
+                    unreachable,
                     obstacles,
                     StoreContents.of(state.records().list("")));
         } catch (CompletionException e) {
@@ -219,42 +219,42 @@ final class RestoreCalls {
         }
     }
 
-    private Map<Long, String> ask(RestorePreflight.Request question) {
-        boolean overtaken = false;
+    private Map<Long, String> runPreflight(RestorePreflight.Request request) {
+        boolean superseded = false;
         try {
-            preflight.call(question).join();
+            preflight.call(request).join();
             long end = System.nanoTime() + PREFLIGHT_TIMEOUT.toNanos();
             while (true) {
-                Map<Long, String> answers = preflight.responses(question);
-                overtaken =
-                        !preflight.isCurrent(question); // check after reading: a newer request may have cleared them
-                if (overtaken) {
+                Map<Long, String> responses = preflight.responses(request);
+                superseded =
+                        !preflight.isCurrent(request); // check after reading: a newer request may have cleared them
+                if (superseded) {
                     throw new DatastoreException(
                             Kind.OVERLOADED,
                             "another member is running the preflight check for a restore; retry later");
                 }
-                if (answers.size() == replication.members().size() || System.nanoTime() - end >= 0) {
-                    return answers;
+                if (responses.size() == replication.members().size() || System.nanoTime() - end >= 0) {
+                    return responses;
                 }
                 RestoreProposals.pause(PAUSE_MILLIS);
             }
         } finally {
-            if (!overtaken) {
+            if (!superseded) {
                 var unused = preflight.end();
             }
         }
     }
 
-    private Staging send(long id, BackupChunkReader pieces, long bytes, LongConsumer sent) throws IOException {
-        try (pieces) {
+    private Staging send(long id, BackupChunkReader chunks, long bytes, LongConsumer sent) throws IOException {
+        try (chunks) {
             require(steps.propose(new RestoreStep.Begin(id, bytes)));
             Staging staged = Staging.of(id, bytes);
-            while (pieces.hasNext()) {
+            while (chunks.hasNext()) {
                 long begunNanos = System.nanoTime();
                 requireSpace();
-                Bytes piece = pieces.next();
-                RestoreStep step = new RestoreStep.Chunk(id, staged.staged(), piece);
-                staged = staged.with(piece);
+                Bytes chunk = chunks.next();
+                RestoreStep step = new RestoreStep.Chunk(id, staged.staged(), chunk);
+                staged = staged.with(chunk);
                 // an attempt with a lost response may have been applied
                 require(steps.propose(step) || staged.equals(state.staging()));
                 sent.accept(staged.staged());
@@ -271,14 +271,14 @@ final class RestoreCalls {
      * members confirmed it at the start of the restore.
      */
     private void requireSpace() {
-        DatastoreException refusal = spaceCheck.apply(CHUNK_BYTES);
-        if (refusal != null) {
-            throw refusal;
+        DatastoreException error = spaceCheck.apply(CHUNK_BYTES);
+        if (error != null) {
+            throw error;
         }
     }
 
-    private static void require(boolean taken) {
-        if (!taken) {
+    private static void require(boolean accepted) {
+        if (!accepted) {
             throw new DatastoreException(
                     Kind.OVERLOADED,
                     "this restore was aborted because another restore has started, possibly on another member");

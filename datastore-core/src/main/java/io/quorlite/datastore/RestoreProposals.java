@@ -78,9 +78,9 @@ final class RestoreProposals {
                 Outcome outcome = log.apply(step).join();
                 return !(outcome instanceof Outcome.Staged staged) || staged.taken();
             } catch (CompletionException e) {
-                DatastoreException refusal = ExceptionMapper.of(e);
-                if (!RETRYABLE.contains(refusal.kind()) || nanoClock.getAsLong() - end > 0) {
-                    throw refusal;
+                DatastoreException error = ExceptionMapper.of(e);
+                if (!RETRYABLE.contains(error.kind()) || nanoClock.getAsLong() - end > 0) {
+                    throw error;
                 }
                 pause(PAUSE_MILLIS);
             }

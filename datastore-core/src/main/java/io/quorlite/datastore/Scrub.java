@@ -16,7 +16,7 @@ final class Scrub {
     static final long TICK_MILLIS = 1_000;
 
     /** The pause between two complete checksum scans of the database, in one-second ticks: one hour. */
-    static final int REST_TICKS = 3_600;
+    static final int PAUSE_TICKS = 3_600;
 
     /**
      * The maximum number of rows whose checksums are verified per second, which takes a few milliseconds. Scanning 8
@@ -32,14 +32,14 @@ final class Scrub {
      */
     private static final long BUSY_REVISIONS = 100;
 
-    private static final int BUSY_SHARE = 4;
+    private static final int BUSY_DIVISOR = 4;
 
     private static final Logger log = LoggerFactory.getLogger(Scrub.class);
 
     private final StoreState state;
     private final Executor maintenance;
     private final Consumer<Throwable> fatal;
-    private final AtomicInteger rest = new AtomicInteger(); // ticks until the next pass
+    private final AtomicInteger pauseTicksLeft = new AtomicInteger(); // ticks until the next pass
     private long next; // this and revisionSeen are used only by the maintenance thread
     private long revisionSeen;
 
@@ -59,7 +59,7 @@ final class Scrub {
      * every {@link #TICK_MILLIS}.
      */
     void tick() {
-        if (rest.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
+        if (pauseTicksLeft.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
             scheduleSlice();
         }
     }
@@ -78,19 +78,19 @@ final class Scrub {
 
     private void slice() {
         long revision = state.revision();
-        int share = revision - revisionSeen > BUSY_REVISIONS ? BUSY_SHARE : 1;
+        int divisor = revision - revisionSeen > BUSY_REVISIONS ? BUSY_DIVISOR : 1;
         revisionSeen = revision;
         long from = next;
         next = 0; // if verify throws, the next pass restarts instead of retrying this slice forever
         try {
-            next = state.use(store -> store.verify(from, ROWS_MAX / share, BYTES_MAX / share));
+            next = state.use(store -> store.verify(from, ROWS_MAX / divisor, BYTES_MAX / divisor));
             if (next == 0) {
-                rest.set(REST_TICKS);
+                pauseTicksLeft.set(PAUSE_TICKS);
             }
         } catch (DatastoreException outOfService) {
             log.debug("skipping the background checksum scan: {}", outOfService.getMessage());
         } catch (RuntimeException | Error e) {
-            rest.set(REST_TICKS); // a single-node cluster keeps running despite the corruption
+            pauseTicksLeft.set(PAUSE_TICKS); // a single-node cluster keeps running despite the corruption
             fatal.accept(e);
         }
     }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * They then conflict only with changes made through other members. Thread-safe; no method blocks.
  */
 final class SerialChanges {
-    private final String of;
+    private final String subject;
     private final long timeoutNanos;
     private final LongSupplier nanoClock;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -18,11 +18,11 @@ final class SerialChanges {
     /**
      * Creates an empty queue of changes.
      *
-     * @param of a description of what is changed, for error messages
+     * @param subject a description of what is changed, for error messages
      * @param timeoutNanos the time after which a change is no longer attempted
      */
-    SerialChanges(String of, long timeoutNanos, LongSupplier nanoClock) {
-        this.of = of;
+    SerialChanges(String subject, long timeoutNanos, LongSupplier nanoClock) {
+        this.subject = subject;
         this.timeoutNanos = timeoutNanos;
         this.nanoClock = nanoClock;
     }
@@ -32,12 +32,12 @@ final class SerialChanges {
      *
      * @param attempt tries the change and completes with whether it was applied; retried if not
      */
-    CompletableFuture<Void> make(Supplier<CompletableFuture<Boolean>> attempt) {
+    CompletableFuture<Void> submit(Supplier<CompletableFuture<Boolean>> attempt) {
         long deadlineNanos = nanoClock.getAsLong() + timeoutNanos;
         CompletableFuture<Void> made = new CompletableFuture<>();
         CompletableFuture<Void> before = next(made);
         before.handle((done, failure) -> done)
-                .thenCompose(turn -> attempt(attempt, deadlineNanos))
+                .thenCompose(ignored -> attempt(attempt, deadlineNanos))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         made.complete(null);
@@ -58,7 +58,7 @@ final class SerialChanges {
         if (nanoClock.getAsLong() - deadlineNanos >= 0) {
             return CompletableFuture.failedFuture(new DatastoreException(
                     Kind.OVERLOADED,
-                    "the request timed out while waiting for concurrent changes to " + of + "; retry"));
+                    "the request timed out while waiting for concurrent changes to " + subject + "; retry"));
         }
         return attempt.get()
                 .thenCompose(made -> made ? CompletableFuture.completedFuture(null) : attempt(attempt, deadlineNanos));

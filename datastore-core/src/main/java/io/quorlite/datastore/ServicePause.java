@@ -19,13 +19,13 @@ record ServicePause(
         SystemCalls records,
         Alarms alarms,
         CompactionSweep sweep,
-        PreRestoreData formerData,
+        PreRestoreData preRestoreData,
         SqlReplicas sql)
         implements Rebuild.Service {
     @Override
     public void suspend(DatastoreException reason) {
         // this member will not apply the entries of its pending proposals, so their outcome is unknown
-        proposer.streamInterrupted();
+        proposer.failSentAsUnknown();
         leases.demote(); // stop reporting stale leases; leadership is about to be transferred
         roles.demote();
         hub.fail(reason);
@@ -38,7 +38,7 @@ record ServicePause(
 
     @Override
     public void resume() {
-        proposer.streamInterrupted(); // again: commands sent since suspend() may be in the snapshot too
+        proposer.failSentAsUnknown(); // again: commands sent since suspend() may be in the snapshot too
         hub.revive(state.revision());
         try {
             sql.begin();
@@ -51,6 +51,6 @@ record ServicePause(
     public void resumed() {
         records.changed();
         sweep.wake();
-        formerData.convertInBackground();
+        preRestoreData.convertInBackground();
     }
 }

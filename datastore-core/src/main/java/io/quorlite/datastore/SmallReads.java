@@ -70,7 +70,7 @@ final class SmallReads {
                     pool.execute(this::work);
                 } catch (RejectedExecutionException e) {
                     workers.decrementAndGet();
-                    refuseAll();
+                    rejectAll();
                 }
                 return;
             }
@@ -78,17 +78,17 @@ final class SmallReads {
         }
     }
 
-    private void refuseAll() {
-        for (Waiting<?> one = queue.poll(); one != null; one = queue.poll()) {
+    private void rejectAll() {
+        for (Waiting<?> queued = queue.poll(); queued != null; queued = queue.poll()) {
             waiting.decrementAndGet();
-            one.result().completeExceptionally(ReadOutcomes.overloaded());
+            queued.result().completeExceptionally(ReadOutcomes.overloaded());
         }
     }
 
     private void work() {
         List<Waiting<?>> batch = new ArrayList<>(BATCH_MAX);
         while (take(batch)) {
-            answer(batch);
+            serve(batch);
             batch.clear();
         }
         workers.decrementAndGet();
@@ -99,29 +99,29 @@ final class SmallReads {
 
     private boolean take(List<Waiting<?>> batch) {
         while (batch.size() < BATCH_MAX) {
-            Waiting<?> one = queue.poll();
-            if (one == null) {
+            Waiting<?> queued = queue.poll();
+            if (queued == null) {
                 break;
             }
-            batch.add(one);
+            batch.add(queued);
         }
         waiting.addAndGet(-batch.size());
         return !batch.isEmpty();
     }
 
-    private void answer(List<Waiting<?>> batch) {
+    private void serve(List<Waiting<?>> batch) {
         batch.forEach(this::tryInMemory);
-        batch.removeIf(one -> one.result().isDone());
+        batch.removeIf(queued -> queued.result().isDone());
         if (batch.size() > 1) {
             prefetch(batch);
             batch.forEach(this::tryInMemory);
-            batch.removeIf(one -> one.result().isDone());
+            batch.removeIf(queued -> queued.result().isDone());
         }
         batch.forEach(this::read); // an unbatched read, or rows too large for the cache
     }
 
-    private <T> void tryInMemory(Waiting<T> one) {
-        outcomes.complete(one.result(), () -> state.tryUse(store -> store.readInMemory(one.evaluation())));
+    private <T> void tryInMemory(Waiting<T> queued) {
+        outcomes.complete(queued.result(), () -> state.tryUse(store -> store.readInMemory(queued.evaluation())));
     }
 
     /**
@@ -130,9 +130,9 @@ final class SmallReads {
      */
     private void prefetch(List<Waiting<?>> batch) {
         List<Bytes> keys = new ArrayList<>(batch.size());
-        for (Waiting<?> one : batch) {
-            if (one.key() != null) {
-                keys.add(one.key());
+        for (Waiting<?> queued : batch) {
+            if (queued.key() != null) {
+                keys.add(queued.key());
             }
         }
         CompletableFuture<Boolean> fetched = new CompletableFuture<>();
@@ -144,7 +144,7 @@ final class SmallReads {
                 }));
     }
 
-    private <T> void read(Waiting<T> one) {
-        outcomes.complete(one.result(), () -> state.use(store -> store.read(one.evaluation())));
+    private <T> void read(Waiting<T> queued) {
+        outcomes.complete(queued.result(), () -> state.use(store -> store.read(queued.evaluation())));
     }
 }

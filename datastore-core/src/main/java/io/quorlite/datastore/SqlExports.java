@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /** Exports SQL databases as standard SQLite files. Methods block. Thread-safe. */
 final class SqlExports {
     private final DiskSpace disk;
-    private final BackupDownloads sent;
+    private final BackupDownloads downloads;
 
     /**
      * Creates the exporter of SQL databases.
@@ -20,7 +20,7 @@ final class SqlExports {
      */
     SqlExports(DiskSpace disk, Path staging, LongSupplier nanoClock) {
         this.disk = disk;
-        this.sent = new BackupDownloads(staging, nanoClock);
+        this.downloads = new BackupDownloads(staging, nanoClock);
     }
 
     /**
@@ -28,13 +28,13 @@ final class SqlExports {
      * space.
      */
     FileChannel open(SqlDatabase database) throws IOException {
-        return sent.open(file -> write(database, file));
+        return downloads.open(file -> write(database, file));
     }
 
     /** Exports the database to {@code file}, which must not exist. */
     void write(SqlDatabase database, Path file) throws IOException {
         long bytes = database.bytes();
-        if (!disk.canLend(bytes)) {
+        if (!disk.hasTemporarySpace(bytes)) {
             throw new InsufficientSpaceException(
                     "not enough disk space to export the database: it temporarily needs " + bytes + " bytes and "
                             + disk.status().freeBytes() + " are free, which would leave too little for writes");
@@ -44,6 +44,6 @@ final class SqlExports {
 
     /** Reclaims the disk space of downloads that take too long. Call it periodically. */
     void closeStalledDownloads() {
-        sent.closeOverdue();
+        downloads.closeOverdue();
     }
 }

@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
  * @param replicas applies the Raft log to the databases
  * @param databases the API for this member's clients
  * @param leaderSessions hosts, on the leader, the sessions that followers forward
- * @param files exports databases as SQLite files
- * @param copies creates and installs snapshots of the SQL databases together with the key-value database
+ * @param exports exports databases as SQLite files
+ * @param snapshots creates and installs snapshots of the SQL databases together with the key-value database
  * @param rebuild repairs corrupt or diverged databases, and resumes those paused for lack of disk space
  */
 record SqlParts(
         SqlReplicas replicas,
         Databases databases,
         LeaderSessions leaderSessions,
-        SqlExports files,
-        StoreSnapshots copies,
+        SqlExports exports,
+        StoreSnapshots snapshots,
         SqlRebuild rebuild) {
     /**
      * The time limit for an SQL write statement on the leader. Every other member must run the statement again to apply
@@ -39,10 +39,10 @@ record SqlParts(
             ClusterVersion version,
             HealthParts health,
             NodeThreads threads,
-            MemberEnvironment surroundings,
+            MemberEnvironment environment,
             NodeFailure failure) {
         long timeoutNanos = config.requestTimeout().toNanos();
-        LongSupplier seeds = surroundings.random();
+        LongSupplier seeds = environment.random();
         SqlDatabases all = new SqlDatabases(
                 directory.sqlDatabases(),
                 new SqlDatabase.Environment(
@@ -51,21 +51,21 @@ record SqlParts(
                         STATEMENT_MAX.toNanos(),
                         System::currentTimeMillis,
                         seeds,
-                        health::sqlRefusal,
+                        health::sqlWriteRejection,
                         threads.sql(),
                         failure::stop,
                         health.applySpace()));
         all.quota().set(config.sqlQuotaBytes());
-        SqlExports files = new SqlExports(health.disk(), directory.staging(), surroundings.nanoClock());
+        SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
         Databases databases = new Databases(
                 config.name(),
                 records,
                 version,
-                new SerialChanges("SQL databases", timeoutNanos, surroundings.nanoClock()),
+                new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()),
                 all,
                 log.barriers(),
                 threads.timer(),
-                files,
+                exports,
                 () -> log.status().isLeader(),
                 () -> log.replication().status().isLeader(),
                 log.replication()::canFetchDatabase,
@@ -75,7 +75,7 @@ record SqlParts(
                 new SqlReplicas(state, all),
                 databases,
                 new LeaderSessions(log.replication(), (id, create) -> databases.leaderSource(id)),
-                files,
+                exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(
                         config.name(),

@@ -49,7 +49,7 @@ final class SqlRebuild implements AutoCloseable {
     private final AppliedIndex applied;
     private final Replication replication;
     private final SqlDatabases databases;
-    private final DivergenceVotes results;
+    private final DivergenceVotes votes;
     private final Executor threads;
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicLong done = new AtomicLong();
@@ -69,14 +69,14 @@ final class SqlRebuild implements AutoCloseable {
             AppliedIndex applied,
             Replication replication,
             SqlDatabases databases,
-            DivergenceVotes results,
+            DivergenceVotes votes,
             Executor threads) {
         this.name = name;
         this.state = state;
         this.applied = applied;
         this.replication = replication;
         this.databases = databases;
-        this.results = results;
+        this.votes = votes;
         this.threads = threads;
     }
 
@@ -93,7 +93,7 @@ final class SqlRebuild implements AutoCloseable {
         if (state.outOfService() != null) {
             return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
         }
-        results.poll();
+        votes.poll();
         boolean due =
                 !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
         if (due && !closed && running.compareAndSet(false, true)) {
@@ -119,21 +119,21 @@ final class SqlRebuild implements AutoCloseable {
     }
 
     private void attempt() throws IOException, InterruptedException, ExecutionException {
-        Set<Long> wanted = new TreeSet<>();
+        Set<Long> needingSnapshot = new TreeSet<>();
         for (long id : databases.needingSnapshots()) {
             if (!canContinue(id)) {
-                wanted.add(id);
+                needingSnapshot.add(id);
             }
         }
-        boolean refusing = resumePaused(wanted)
-                || !wanted.isEmpty()
+        boolean cannotServe = resumePaused(needingSnapshot)
+                || !needingSnapshot.isEmpty()
                 // also while a divergence vote is undecided, which can take long if a voter is down
                 || !databases.needingSnapshots().isEmpty();
-        if (refusing && replication.canFetchDatabase() && replication.status().isLeader()) {
+        if (cannotServe && replication.canFetchDatabase() && replication.status().isLeader()) {
             transferLeadership();
             return;
         }
-        if (wanted.isEmpty()) {
+        if (needingSnapshot.isEmpty()) {
             return;
         }
         if (!replication.canFetchDatabase()) {
@@ -143,7 +143,7 @@ final class SqlRebuild implements AutoCloseable {
                             : "there is no other voter to send a snapshot; restart this member to replay the missing"
                                     + " writes from its Raft log");
         }
-        await(replication.fetchDatabase(applied.get(), copy -> install(copy, wanted)));
+        await(replication.fetchDatabase(applied.get(), copy -> install(copy, needingSnapshot)));
     }
 
     /**
@@ -157,7 +157,7 @@ final class SqlRebuild implements AutoCloseable {
         if (database == null || difference == null) {
             return false;
         }
-        Verdict verdict = results.verdict(id, difference);
+        Verdict verdict = votes.verdict(id, difference);
         if (verdict != Verdict.OWN) {
             return verdict == Verdict.OPEN;
         }
@@ -179,23 +179,23 @@ final class SqlRebuild implements AutoCloseable {
     /**
      * Resumes the SQL databases that were paused for lack of disk space, if space is available again.
      *
-     * @param wanted receives the ids of paused databases that discarded unapplied log entries and so need a snapshot
+     * @param needingSnapshot receives the ids of paused databases that discarded unapplied log entries and so need a snapshot
      * @return whether any database still lacks space
      */
-    private boolean resumePaused(Set<Long> wanted) throws IOException {
-        boolean roomless = false;
+    private boolean resumePaused(Set<Long> needingSnapshot) throws IOException {
+        boolean lacksSpace = false;
         for (long id : databases.paused()) {
             SqlDatabase database = databases.get(id);
             if (database == null || !database.isResumeDue()) {
-                roomless = true;
+                lacksSpace = true;
             } else if (database.hasAllUnapplied()) {
                 log.info("{} resumes its paused SQL database {}", name, Long.toHexString(id));
                 databases.resume(id);
             } else {
-                wanted.add(id);
+                needingSnapshot.add(id);
             }
         }
-        return roomless;
+        return lacksSpace;
     }
 
     /**
@@ -209,17 +209,17 @@ final class SqlRebuild implements AutoCloseable {
         }
         handedOverNanos = System.nanoTime();
         log.warn("{} is transferring leadership because it cannot serve one of its SQL databases", name);
-        ExecutionException refusal = null;
+        ExecutionException lastFailure = null;
         for (long next : successors(replication.status().memberId(), replication.members())) {
             try {
                 await(replication.transferLeadership(next));
                 return;
             } catch (ExecutionException e) {
-                refusal = e; // possibly unreachable; try the next
+                lastFailure = e; // possibly unreachable; try the next
             }
         }
-        if (refusal != null) {
-            throw refusal;
+        if (lastFailure != null) {
+            throw lastFailure;
         }
     }
 
@@ -232,23 +232,23 @@ final class SqlRebuild implements AutoCloseable {
                 .toList();
     }
 
-    private void install(Path copy, Set<Long> wanted) throws IOException {
+    private void install(Path copy, Set<Long> needingSnapshot) throws IOException {
         Bundle bundle = state.sqlBundleOf(copy);
         long index = state.appliedIndexOf(copy);
-        for (long id : wanted) {
+        for (long id : needingSnapshot) {
             String part = Long.toHexString(id);
             if (!bundle.names().contains(part)) {
                 continue; // dropped meanwhile
             }
-            Path coming = databases.stagingPath(id);
+            Path staged = databases.stagingPath(id);
             try {
-                bundle.extract(copy, part, coming);
-                long rounds = SqlFile.verify(coming, Throttle.whileWriting(applied::get));
-                databases.renew(id, coming, index);
-                log.info("{} installed the leader's snapshot of SQL database {} rounds={}", name, part, rounds);
+                bundle.extract(copy, part, staged);
+                long commitGroups = SqlFile.verify(staged, Throttle.whileWriting(applied::get));
+                databases.renew(id, staged, index);
+                log.info("{} installed the leader's snapshot of SQL database {} rounds={}", name, part, commitGroups);
                 done.incrementAndGet();
             } finally {
-                Files.deleteIfExists(coming);
+                Files.deleteIfExists(staged);
             }
         }
         Files.deleteIfExists(copy);

@@ -66,9 +66,9 @@ final class SqlReplicas implements AutoCloseable {
         }
         if (entry.data().length > 0) {
             for (Proposal proposal : CommandCodec.decode(entry.data())) {
-                CommitGroup round = CommitGroup.in(proposal.command(), entry.term());
-                if (round != null) {
-                    databases.apply(round, CommandCost.bytes(round), entry.index(), entry.term());
+                CommitGroup group = CommitGroup.in(proposal.command(), entry.term());
+                if (group != null) {
+                    databases.apply(group, CommandCost.bytes(group), entry.index(), entry.term());
                 }
             }
         }
@@ -80,7 +80,7 @@ final class SqlReplicas implements AutoCloseable {
             complete = index;
             databases.dispatched(index);
         } else {
-            databases.require(state.sqlCommitGroups(), stored);
+            databases.requireCommitGroupCounts(state.sqlCommitGroups(), stored);
             databases.dispatched(stored);
             complete = CAUGHT_UP;
         }
@@ -95,7 +95,7 @@ final class SqlReplicas implements AutoCloseable {
             reached(stored); // no more entries will be replayed
         }
         for (ApplyBatch.OrderedCommitGroup each : batch.commitGroups()) {
-            databases.apply(each.round(), each.bytes(), each.index(), each.term());
+            databases.apply(each.group(), each.bytes(), each.index(), each.term());
         }
         if (batch.changesDatabases()) {
             try {
@@ -114,7 +114,7 @@ final class SqlReplicas implements AutoCloseable {
 
     private void sweep() {
         try {
-            databases.sweep();
+            databases.deleteDroppedFiles();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete the leftover files of SQL databases", e);
         }

@@ -57,15 +57,15 @@ final class StoreReplica implements Replica {
     private final AuthTokens tokens;
     private final RoleKeeper roles;
     private final CompactionSweep sweep;
-    private final PreRestoreData formerData;
+    private final PreRestoreData preRestoreData;
     private final Executor timer;
     private final DiskSpace disk;
     private final HeapLimits heap;
-    private final ApplyMetrics counts;
+    private final ApplyMetrics metrics;
     private final Integrity integrity;
     private final SqlReplicas sql;
     private final LeaderSessions sqlSessions;
-    private final StoreSnapshots copies;
+    private final StoreSnapshots snapshots;
     private final Consumer<Throwable> fatal;
     private volatile @Nullable Thread applying;
 
@@ -83,10 +83,10 @@ final class StoreReplica implements Replica {
             SystemCalls records,
             AuthTokens tokens,
             CompactionSweep sweep,
-            PreRestoreData formerData,
+            PreRestoreData preRestoreData,
             Executor timer,
             HealthParts health,
-            ApplyMetrics counts,
+            ApplyMetrics metrics,
             Integrity integrity,
             SqlParts sql,
             Consumer<Throwable> fatal) {
@@ -101,15 +101,15 @@ final class StoreReplica implements Replica {
         this.tokens = tokens;
         this.roles = group.roleKeeper();
         this.sweep = sweep;
-        this.formerData = formerData;
+        this.preRestoreData = preRestoreData;
         this.timer = timer;
         this.disk = health.disk();
         this.heap = health.index().heap();
-        this.counts = counts;
+        this.metrics = metrics;
         this.integrity = integrity;
         this.sql = sql.replicas();
         this.sqlSessions = sql.leaderSessions();
-        this.copies = sql.copies();
+        this.snapshots = sql.snapshots();
         this.fatal = fatal;
     }
 
@@ -133,8 +133,8 @@ final class StoreReplica implements Replica {
         sql.logBegins(index);
     }
 
-    ApplyMetrics counts() {
-        return counts;
+    ApplyMetrics metrics() {
+        return metrics;
     }
 
     /** Returns whether the current thread is applying entries, as it is inside a write's completion callback. */
@@ -175,17 +175,17 @@ final class StoreReplica implements Replica {
                 entries.stream().filter(entry -> entry.index() > known).iterator();
         while (fresh.hasNext()) {
             ApplyBatch batch =
-                    new ApplyBatch(fresh, proposer::isOwn, hub, counts, integrity.trail(), heap.resultBytes());
+                    new ApplyBatch(fresh, proposer::isOwn, hub, metrics, integrity.trail(), heap.resultBytes());
             long begunNanos = System.nanoTime();
             state.write(batch);
-            counts.batchTook(System.nanoTime() - begunNanos);
-            batch.nonWriteOutcomes().forEach(this::follow);
+            metrics.batchTook(System.nanoTime() - begunNanos);
+            batch.nonWriteOutcomes().forEach(this::updateVolatileState);
             sql.applied(batch);
             if (batch.restoresBackup()) {
                 load();
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
-            if (batch.changesRecords()) {
+            if (batch.changesSystemRecords()) {
                 // flush first: a listener may stop this member over the change, and the next start must see that change
                 state.save();
                 records.changed();
@@ -200,7 +200,7 @@ final class StoreReplica implements Replica {
      */
     private void load() {
         leases.pause(); // old deadlines must not expire leases in the restored data
-        counts.installing(true);
+        metrics.installing(true);
         try {
             sql.finish();
             state.load();
@@ -208,7 +208,7 @@ final class StoreReplica implements Replica {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot load the backup for a restore", e);
         } finally {
-            counts.installing(false);
+            metrics.installing(false);
         }
         integrity.replaced();
         log.info("{} restored its data from a backup revision={}", name, state.revision());
@@ -216,14 +216,14 @@ final class StoreReplica implements Replica {
         hub.reset(state.revision());
         leases.resume();
         sweep.wake();
-        formerData.convertInBackground();
+        preRestoreData.convertInBackground();
     }
 
     /**
      * Updates the state that lives outside the database after a command was applied: lease expiry times, the deletion
      * of compacted rows, and authentication tokens.
      */
-    private void follow(Outcome outcome) {
+    private void updateVolatileState(Outcome outcome) {
         if (outcome instanceof Outcome.LeaseGranted granted) {
             leases.granted(granted.lease());
         } else if (outcome instanceof Outcome.LeaseRevoked revoked) {
@@ -261,13 +261,13 @@ final class StoreReplica implements Replica {
                 name,
                 leaderId == 0 ? "none" : MemberIdentity.hex(leaderId),
                 term);
-        counts.leaderChanged(leaderId);
+        metrics.leaderChanged(leaderId);
         if (leaderId != 0) {
-            afterwards(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
+            runOnTimer(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
         }
     }
 
-    private void afterwards(Runnable task) {
+    private void runOnTimer(Runnable task) {
         try {
             timer.execute(task);
         } catch (RejectedExecutionException e) {
@@ -307,11 +307,11 @@ final class StoreReplica implements Replica {
      */
     @Override
     public DatabaseCopy copyTo(Path target) throws IOException {
-        requireUndisputed();
+        requireNoDivergence();
         try {
-            CopiedDatabase copy = copies.copyTo(target);
+            CopiedDatabase copy = snapshots.copyTo(target);
             state.verify(target);
-            requireUndisputed(); // check again: the snapshot may have taken minutes
+            requireNoDivergence(); // check again: the snapshot may have taken minutes
             return new DatabaseCopy(
                     copy.position().appliedIndex(), copy.position().appliedTerm(), copy.bytes());
         } catch (CorruptDatabaseException e) {
@@ -320,7 +320,7 @@ final class StoreReplica implements Replica {
         }
     }
 
-    private void requireUndisputed() throws IOException {
+    private void requireNoDivergence() throws IOException {
         if (integrity.check().verdict() == HashVerdict.DIFFERENT) {
             throw new IOException(
                     "the members' data has diverged, and no snapshots are sent until that is resolved; see"
@@ -343,7 +343,7 @@ final class StoreReplica implements Replica {
 
     private void replaceBy(Path copy) throws IOException {
         if (state.outOfService() != null) {
-            copies.install(
+            snapshots.install(
                     copy,
                     keys -> state.replaceCorrupt(
                             keys, applied.get())); // the member lags beyond the start of the leader's log
@@ -354,12 +354,12 @@ final class StoreReplica implements Replica {
         }
         // The snapshot may contain this member's pending proposals, so fail them with an unknown outcome before the
         // applied index advances.
-        proposer.streamInterrupted();
-        counts.installing(true);
+        proposer.failSentAsUnknown();
+        metrics.installing(true);
         try {
-            copies.install(copy, state::install);
+            snapshots.install(copy, state::install);
         } finally {
-            counts.installing(false);
+            metrics.installing(false);
         }
         StorePosition position = state.position();
         log.info(
@@ -375,7 +375,7 @@ final class StoreReplica implements Replica {
         records.changed();
         sweep.wake();
         // installing the snapshot may have completed an online restore, whose replaced data must be saved
-        formerData.convertInBackground();
+        preRestoreData.convertInBackground();
     }
 
     @Override
@@ -384,17 +384,17 @@ final class StoreReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<byte[]> answer(byte[] question) {
+    public CompletableFuture<byte[]> answer(byte[] request) {
         try {
-            if (HashRequest.matches(question)) {
-                return CompletableFuture.completedFuture(integrity.check().answer(HashRequest.decode(question)));
+            if (HashRequest.matches(request)) {
+                return CompletableFuture.completedFuture(integrity.check().handleReport(HashRequest.decode(request)));
             }
-            if (ForwardedSqlRequest.matches(question)) {
-                return sqlSessions.answer(ForwardedSqlRequest.decode(question));
+            if (ForwardedSqlRequest.matches(request)) {
+                return sqlSessions.handle(ForwardedSqlRequest.decode(request));
             }
-            return MembershipRequest.matches(question)
-                    ? changes.answer(MembershipRequest.decode(question))
-                    : leases.answer(LeaseRequest.decode(question));
+            return MembershipRequest.matches(request)
+                    ? changes.handle(MembershipRequest.decode(request))
+                    : leases.handle(LeaseRequest.decode(request));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }

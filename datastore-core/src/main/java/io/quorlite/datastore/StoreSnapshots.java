@@ -78,22 +78,22 @@ final class StoreSnapshots {
     CopiedDatabase copyTo(Path target, Set<String> without) throws IOException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
             CopiedDatabase copy = state.copyTo(target);
-            boolean whole = false;
+            boolean complete = false;
             try {
                 SortedMap<Long, String> names = DatabaseBackup.names(state.records(target));
                 requireKnown(without, names.values());
                 names.values().removeAll(without);
                 if (names.isEmpty()) {
-                    whole = true;
+                    complete = true;
                     return copy;
                 }
-                whole = addDatabases(target, names, copy.position().appliedIndex());
+                complete = addDatabases(target, names, copy.position().appliedIndex());
             } finally {
-                if (!whole) {
+                if (!complete) {
                     Files.deleteIfExists(target);
                 }
             }
-            if (whole) {
+            if (complete) {
                 return new CopiedDatabase(copy.position(), Files.size(target));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
@@ -116,16 +116,16 @@ final class StoreSnapshots {
      */
     private boolean addDatabases(Path copy, SortedMap<Long, String> names, long index) throws IOException {
         Path part = DatabaseFiles.sibling(copy, ".sql");
-        Throttle pace = Throttle.whileWriting(() -> state.position().appliedIndex());
+        Throttle throttle = Throttle.whileWriting(() -> state.position().appliedIndex());
         try (BundleWriter writer = new BundleWriter(copy)) {
             for (Map.Entry<Long, String> each : names.entrySet()) {
                 Files.deleteIfExists(part);
                 if (!copyDatabase(each.getKey(), each.getValue(), index, part)) {
                     return false;
                 }
-                verify(part, each.getKey(), each.getValue(), pace);
+                verify(part, each.getKey(), each.getValue(), throttle);
                 try (InputStream content = Files.newInputStream(part)) {
-                    writer.add(Long.toHexString(each.getKey()), content, pace::step);
+                    writer.add(Long.toHexString(each.getKey()), content, throttle::step);
                 }
             }
             writer.finish();
@@ -140,9 +140,9 @@ final class StoreSnapshots {
      * {@link IOException}, because callers treat a {@link CorruptDatabaseException} as corruption of the key-value
      * database.
      */
-    private void verify(Path part, long id, String name, Throttle pace) throws IOException {
+    private void verify(Path part, long id, String name, Throttle throttle) throws IOException {
         try {
-            var unusedRounds = SqlFile.verify(part, pace);
+            var unusedCommitGroups = SqlFile.verify(part, throttle);
         } catch (CorruptDatabaseException e) {
             SqlDatabase database = databases.get(id);
             if (database != null && replaceable.getAsBoolean()) {
@@ -165,12 +165,12 @@ final class StoreSnapshots {
             if (databases.get(id) != database) {
                 return false;
             }
-            String wayOut = !database.needsSnapshot()
+            String advice = !database.needsSnapshot()
                     ? ""
                     : "; if no other member has it, exclude it from the backup (backup create --without " + name
                             + "), drop it, or restore a backup";
             throw new IOException(
-                    "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + wayOut, e);
+                    "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + advice, e);
         }
     }
 
@@ -195,16 +195,16 @@ final class StoreSnapshots {
         if (parts.isEmpty()) {
             return parts;
         }
-        boolean sound = false;
+        boolean verified = false;
         try {
             bundle.unpack(copy, id -> parts.get(Long.parseUnsignedLong(id, 16)), () -> {});
             for (Path part : parts.values()) {
-                var unusedRounds = SqlFile.verify(part, Throttle.none());
+                var unusedCommitGroups = SqlFile.verify(part, Throttle.none());
             }
-            sound = true;
+            verified = true;
             return parts;
         } finally {
-            if (!sound) {
+            if (!verified) {
                 for (Path part : parts.values()) {
                     Files.deleteIfExists(part);
                 }

@@ -57,16 +57,16 @@ final class StoreState implements AutoCloseable {
     private final long clusterId;
     private final int readConnections;
     private final Consumer<Throwable> fatal;
-    private final DivergedMarker outvoted;
-    private final PlaceholderDatabase standIn;
+    private final DivergedMarker divergedMarker;
+    private final PlaceholderDatabase placeholder;
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
     private volatile Opened opened;
     private volatile boolean closed; // permanent; written under swapping
     private volatile boolean failed;
     private volatile @Nullable DatastoreException outOfService;
-    private volatile boolean damaged;
-    private boolean gone; // old database closed, new one not yet open; guarded by both locks
+    private volatile boolean corrupt;
+    private boolean betweenDatabases; // old database closed, new one not yet open; guarded by both locks
     private @Nullable CorruptDatabaseException corruptionAtStart;
     private volatile @Nullable StorePosition lastKnown; // position of a database that was corrupt at startup
 
@@ -101,27 +101,27 @@ final class StoreState implements AutoCloseable {
         this.clusterId = clusterId;
         this.readConnections = readConnections;
         this.fatal = fatal;
-        this.outvoted = DivergedMarker.of(file, clusterId);
-        this.standIn = new PlaceholderDatabase(file);
-        standIn.delete();
+        this.divergedMarker = DivergedMarker.of(file, clusterId);
+        this.placeholder = new PlaceholderDatabase(file);
+        placeholder.delete();
         this.opened = replaceable ? openReplaceable() : openStore(file);
     }
 
     private Opened openReplaceable() throws IOException {
         try {
-            if (outvoted.isSet()) {
+            if (divergedMarker.isSet()) {
                 throw DivergedMarker.exception();
             }
             return openStore(file);
-        } catch (CorruptDatabaseException damage) {
-            StorePosition position = standIn.ownPosition(stores, outvoted.isSet(), damage);
+        } catch (CorruptDatabaseException corruption) {
+            StorePosition position = placeholder.realPosition(stores, divergedMarker.isSet(), corruption);
             if (position == null || position.clusterId() != clusterId) {
-                throw damage;
+                throw corruption;
             }
-            corruptionAtStart = damage;
+            corruptionAtStart = corruption;
             lastKnown = position;
             takeOutOfService(Rebuild.outOfService());
-            return openStore(standIn.file());
+            return openStore(placeholder.file());
         }
     }
 
@@ -131,8 +131,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Returns the marker file that records that the database has diverged. */
-    DivergedMarker outvoted() {
-        return outvoted;
+    DivergedMarker divergedMarker() {
+        return divergedMarker;
     }
 
     /**
@@ -174,7 +174,7 @@ final class StoreState implements AutoCloseable {
             return 0;
         }
         try {
-            return closed || failed || gone || outOfService != null ? 0 : opened.store.count(range);
+            return closed || failed || betweenDatabases || outOfService != null ? 0 : opened.store.count(range);
         } finally {
             swapping.readLock().unlock();
         }
@@ -242,10 +242,10 @@ final class StoreState implements AutoCloseable {
         swapping.writeLock().lock();
         try {
             requireOpen();
-            gone = true; // stays true if opening the new database fails
+            betweenDatabases = true; // stays true if opening the new database fails
             ending.end(opened.store);
             opened = openStore(file);
-            gone = false;
+            betweenDatabases = false;
         } finally {
             swapping.writeLock().unlock();
             writing.unlock();
@@ -257,7 +257,7 @@ final class StoreState implements AutoCloseable {
      * {@link #position} and {@link #size} keep working until it is replaced.
      */
     void takeOutOfService(DatastoreException reason) {
-        damaged = true;
+        corrupt = true;
         outOfService = reason;
     }
 
@@ -268,20 +268,20 @@ final class StoreState implements AutoCloseable {
 
     /** Returns whether the database is corrupt and has not been replaced yet. */
     boolean isCorrupt() {
-        return damaged;
+        return corrupt;
     }
 
     /**
      * Replaces the corrupt database with the snapshot {@code copy}; keeps the old file if the snapshot fails
      * verification. The new database is used after {@link #returnToService}.
      *
-     * @param leastIndex the minimum applied index of the snapshot, because the log may be compacted up to there
+     * @param minimumIndex the minimum applied index of the snapshot, because the log may be compacted up to there
      */
-    void replaceCorrupt(Path copy, long leastIndex) throws IOException {
+    void replaceCorrupt(Path copy, long minimumIndex) throws IOException {
         StorePosition position = stores.position(copy);
-        if (position != null && position.appliedIndex() < leastIndex) {
+        if (position != null && position.appliedIndex() < minimumIndex) {
             throw new IOException("the snapshot is too old: it ends at log index " + position.appliedIndex()
-                    + " but must include index " + leastIndex);
+                    + " but must include index " + minimumIndex);
         }
         writing.lock();
         swapping.writeLock().lock();
@@ -289,17 +289,17 @@ final class StoreState implements AutoCloseable {
             if (closed || failed) {
                 throw ExceptionMapper.stopped();
             }
-            if (!gone) {
+            if (!betweenDatabases) {
                 opened.store.abandon();
-                gone = true;
+                betweenDatabases = true;
             }
             stores.install(copy, file);
             opened = openStore(file);
-            gone = false;
-            damaged = false;
+            betweenDatabases = false;
+            corrupt = false;
             lastKnown = null;
-            outvoted.clear();
-            standIn.delete();
+            divergedMarker.clear();
+            placeholder.delete();
         } finally {
             swapping.writeLock().unlock();
             writing.unlock();
@@ -332,7 +332,7 @@ final class StoreState implements AutoCloseable {
     private void saveApplied() {
         writing.lock();
         try {
-            if (!closed && !failed && !gone && outOfService == null) {
+            if (!closed && !failed && !betweenDatabases && outOfService == null) {
                 opened.store.save();
             }
         } finally {
@@ -342,16 +342,16 @@ final class StoreState implements AutoCloseable {
 
     /** Makes the applied changes durable. Returns the durable index, or 0 if the database is corrupt. */
     long persist() throws IOException {
-        if (damaged) {
+        if (corrupt) {
             return 0; // do not wait for the rebuild's locks
         }
         save();
         swapping.readLock().lock();
         try {
-            if (damaged) {
+            if (corrupt) {
                 return 0;
             }
-            if (closed || failed || gone) {
+            if (closed || failed || betweenDatabases) {
                 throw ExceptionMapper.stopped();
             }
             return opened.store.persist();
@@ -361,8 +361,8 @@ final class StoreState implements AutoCloseable {
     }
 
     /** Sets whether the database keeps its WAL small to save disk space, or sizes it for speed. */
-    void spareDisk(boolean little) {
-        write((store, machine) -> store.minimizeDiskUse(little));
+    void minimizeDiskUse(boolean minimize) {
+        write((store, machine) -> store.minimizeDiskUse(minimize));
     }
 
     /** Writes a snapshot of the key-value database that includes everything applied before the call. */
@@ -453,10 +453,10 @@ final class StoreState implements AutoCloseable {
                 return;
             }
             closed = true;
-            if (gone) {
+            if (betweenDatabases) {
                 return;
             }
-            if (failed || damaged) {
+            if (failed || corrupt) {
                 opened.store.abandon();
             } else {
                 opened.store.close();
@@ -470,7 +470,7 @@ final class StoreState implements AutoCloseable {
     /** Throws if the database is unavailable. The caller must hold one of the locks. */
     private void requireOpen() {
         requireService();
-        if (gone) {
+        if (betweenDatabases) {
             throw ExceptionMapper.stopped();
         }
     }

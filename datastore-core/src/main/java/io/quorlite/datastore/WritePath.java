@@ -91,7 +91,7 @@ final class WritePath {
 
     CompletableFuture<LeaseStatus> grantLease(long id, long ttlSeconds, Caller caller) {
         if (ttlSeconds > LeaseTable.TTL_SECONDS_MAX) {
-            return refused(
+            return rejected(
                     Kind.LEASE_TTL_TOO_LARGE,
                     "the lease TTL of " + ttlSeconds + " s exceeds the limit of " + LeaseTable.TTL_SECONDS_MAX + " s");
         }
@@ -119,7 +119,7 @@ final class WritePath {
         return new LeaseStatus(granted.lease().id(), ttlSeconds, ttlSeconds, List.of());
     }
 
-    private <T> CompletableFuture<T> write(Caller caller, Txn txn, Function<TxnResult, T> answer) {
+    private <T> CompletableFuture<T> write(Caller caller, Txn txn, Function<TxnResult, T> toResult) {
         try {
             TxnValidator.validate(txn, config.operationsMax());
         } catch (InvalidRequestException e) {
@@ -127,26 +127,26 @@ final class WritePath {
         }
         long bytes = CommandCost.payloadBytes(txn);
         if (bytes > config.requestBytesMax()) {
-            return refused(
+            return rejected(
                     Kind.REQUEST_TOO_LARGE,
                     "the request has " + bytes + " bytes; the limit is " + config.requestBytesMax());
         }
         long changes = ChangeCount.atMost(txn, state::tryCount);
         if (changes > Revision.SUB_LIMIT) {
-            return refused(
+            return rejected(
                     Kind.REQUEST_TOO_LARGE,
                     "the request may change " + changes + " keys at once; the limit is " + Revision.SUB_LIMIT
                             + ", so delete smaller ranges");
         }
         long scanned = WriteReads.scannedBytesAtMost(txn, this::scanBytes);
         if (scanned > SCANNED_BYTES_MAX && scanned > 2 * state.size().inUseBytes()) {
-            return refused(
+            return rejected(
                     Kind.REQUEST_TOO_LARGE,
                     "the transaction's comparisons and sorted ranges may scan " + scanned + " bytes; the limit is "
                             + SCANNED_BYTES_MAX + " or twice the database size, so use fewer or smaller ranges");
         }
         Supplier<CompletableFuture<T>> proposal = () ->
-                propose(caller, new Command.Write(txn), outcome -> answer.apply(((Outcome.Written) outcome).result()));
+                propose(caller, new Command.Write(txn), outcome -> toResult.apply(((Outcome.Written) outcome).result()));
         return mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
     }
 
@@ -183,35 +183,35 @@ final class WritePath {
                 .thenCompose(result -> result));
     }
 
-    private <T> CompletableFuture<T> propose(Caller caller, Command command, Function<Outcome, T> answer) {
+    private <T> CompletableFuture<T> propose(Caller caller, Command command, Function<Outcome, T> toResult) {
         long growth = CommandCost.growth(command);
         long indexGrowth = CommandCost.indexGrowth(command);
-        DatastoreException refusal = refusal(growth, indexGrowth);
-        if (refusal != null && refusal.kind() == Kind.NO_SPACE && claims.admit(command)) {
-            refusal = refusal(0, 0);
+        DatastoreException rejection = rejection(growth, indexGrowth);
+        if (rejection != null && rejection.kind() == Kind.NO_SPACE && claims.admit(command)) {
+            rejection = rejection(0, 0);
         }
-        if (refusal != null) {
-            return CompletableFuture.failedFuture(refusal);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(rejection);
         }
-        CompletableFuture<T> answered = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
         health.disk().writeStarted(growth);
-        health.index().proposed(indexGrowth);
+        health.index().reserve(indexGrowth);
         commands.propose(caller, command).whenComplete((outcome, failure) -> {
             health.disk().answered(growth);
-            health.index().answered(indexGrowth);
+            health.index().release(indexGrowth);
             if (failure != null) {
-                answered.completeExceptionally(ExceptionMapper.ofAuthorized(failure));
+                result.completeExceptionally(ExceptionMapper.ofAuthorized(failure));
             } else if (outcome instanceof Outcome.Refused refused) {
-                answered.completeExceptionally(ExceptionMapper.ofMvcc(refused.reason()));
+                result.completeExceptionally(ExceptionMapper.ofMvcc(refused.reason()));
             } else if (outcome instanceof Outcome.ResultDropped dropped) {
-                answered.completeExceptionally(resultDropped(dropped));
+                result.completeExceptionally(resultDropped(dropped));
             } else if (outcome instanceof Outcome.Denied denied) {
-                answered.completeExceptionally(denied.reason());
+                result.completeExceptionally(denied.reason());
             } else {
-                answered.complete(answer.apply(outcome));
+                result.complete(toResult.apply(outcome));
             }
         });
-        return answered;
+        return result;
     }
 
     private DatastoreException resultDropped(Outcome.ResultDropped dropped) {
@@ -223,7 +223,7 @@ final class WritePath {
                         + " bytes; do not retry it, and read the keys in pages instead");
     }
 
-    private @Nullable DatastoreException refusal(long growth, long indexGrowth) {
+    private @Nullable DatastoreException rejection(long growth, long indexGrowth) {
         DatastoreException outOfService = state.outOfService();
         if (outOfService != null) {
             return outOfService;
@@ -248,12 +248,12 @@ final class WritePath {
                     "the database has reached its quota of " + health.quota().bytes() + " bytes");
         }
         StorePosition position = state.position();
-        DatastoreException noHeap =
-                health.index().refusal(indexGrowth, position.compactRevision() == position.revision());
-        return noHeap != null ? noHeap : health.diskSpaceError(growth);
+        DatastoreException heapError =
+                health.index().errorFor(indexGrowth, position.compactRevision() == position.revision());
+        return heapError != null ? heapError : health.diskSpaceError(growth);
     }
 
-    private static <T> CompletableFuture<T> refused(Kind kind, String message) {
+    private static <T> CompletableFuture<T> rejected(Kind kind, String message) {
         return CompletableFuture.failedFuture(new DatastoreException(kind, message));
     }
 }

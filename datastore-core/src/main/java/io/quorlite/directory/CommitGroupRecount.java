@@ -31,36 +31,36 @@ final class CommitGroupRecount {
     private CommitGroupRecount() {}
 
     static void run(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
-        SortedMap<Long, Long> counted = ClusterReassignment.commitGroupCounts(data.database());
-        if (counted.isEmpty() || !member.hasLog()) {
+        SortedMap<Long, Long> storedCounts = ClusterReassignment.commitGroupCounts(data.database());
+        if (storedCounts.isEmpty() || !member.hasLog()) {
             // without a Raft log, the SQL databases come from a backup and are complete
             return;
         }
-        SortedMap<Long, Long> had;
-        try (OfflineApplier last = new OfflineApplier(data.sqlDatabases(), counted, appliedIndex)) {
+        SortedMap<Long, Long> actualCounts;
+        try (OfflineApplier applier = new OfflineApplier(data.sqlDatabases(), storedCounts, appliedIndex)) {
             boolean logEnds = member.position().lastIndex() < appliedIndex;
-            if (logEnds && last.completeIndex() < appliedIndex) {
-                member.read(last.completeIndex(), last::apply);
+            if (logEnds && applier.completeIndex() < appliedIndex) {
+                member.read(applier.completeIndex(), applier::apply);
             }
-            had = last.mismatchedCounts();
+            actualCounts = applier.mismatchedCounts();
             if (!logEnds) {
                 // The Raft log is kept, and replaying it will apply the missing commit groups.
-                had.entrySet().removeIf(each -> missingGroups(each, counted) > 0);
+                actualCounts.entrySet().removeIf(each -> missingGroups(each, storedCounts) > 0);
             }
         }
-        for (Map.Entry<Long, Long> each : had.entrySet()) {
-            if (missingGroups(each, counted) > 0) {
+        for (Map.Entry<Long, Long> each : actualCounts.entrySet()) {
+            if (missingGroups(each, storedCounts) > 0) {
                 log.warn(
                         "SQL database {} continues without its last {} commit groups (batches of transactions),"
                                 + " which only the lost members had",
                         Long.toHexString(each.getKey()),
-                        missingGroups(each, counted));
+                        missingGroups(each, storedCounts));
             }
         }
-        ClusterReassignment.setCommitGroupCounts(data.database(), had);
+        ClusterReassignment.setCommitGroupCounts(data.database(), actualCounts);
     }
 
-    private static long missingGroups(Map.Entry<Long, Long> had, Map<Long, Long> counted) {
-        return counted.getOrDefault(had.getKey(), 0L) - had.getValue();
+    private static long missingGroups(Map.Entry<Long, Long> actualCounts, Map<Long, Long> storedCounts) {
+        return storedCounts.getOrDefault(actualCounts.getKey(), 0L) - actualCounts.getValue();
     }
 }

@@ -134,7 +134,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws IOException if the directory is locked or already contains data
      */
     @SuppressWarnings("resource") // the returned directory owns the lock
-    static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier filling)
+    static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier databaseSupplier)
             throws IOException {
         Path root = checkedAbsolutePath(directory);
         createDurably(root);
@@ -149,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
             NativeLibraries.unpackWhereAllowed(root.resolve("cache"));
             DataDirectory made = new DataDirectory(root, lock, identity);
             made.createSubdirectories();
-            filling.put(made.database());
+            databaseSupplier.put(made.database());
             DurableFile.syncDirectoryOf(made.database());
             markFounding(root);
             made.replaceIdentity(identity);

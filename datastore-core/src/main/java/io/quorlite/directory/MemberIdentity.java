@@ -110,9 +110,9 @@ public record MemberIdentity(
 
     /** Returns this member with its most recently configured peer address. */
     public Member self() {
-        PeerAddress told = address;
-        if (told == null) {
-            told = initialMembers.stream()
+        PeerAddress advertised = address;
+        if (advertised == null) {
+            advertised = initialMembers.stream()
                     .filter(member -> member.id() == memberId)
                     .map(Member::peerAddress)
                     .findFirst()
@@ -120,7 +120,7 @@ public record MemberIdentity(
                             () -> new IllegalArgumentException(
                                     "a joining member needs an advertised peer address at which the other members can reach it"));
         }
-        return new Member(memberId, name, told, false);
+        return new Member(memberId, name, advertised, false);
     }
 
     /**
@@ -131,8 +131,8 @@ public record MemberIdentity(
         return address != null || initialMembers.size() != 1;
     }
 
-    MemberIdentity withAddress(PeerAddress told) {
-        return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, told, survivorPending);
+    MemberIdentity withAddress(PeerAddress advertised) {
+        return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, advertised, survivorPending);
     }
 
     /**

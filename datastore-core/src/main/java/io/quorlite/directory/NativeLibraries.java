@@ -43,9 +43,9 @@ public final class NativeLibraries {
      * if a directory is already configured or the JVM's temporary directory allows execution.
      */
     static synchronized void unpackWhereAllowed(Path cache) throws IOException {
-        boolean told = PROPERTIES.stream().allMatch(property -> System.getProperty(property) != null);
+        boolean configured = PROPERTIES.stream().allMatch(property -> System.getProperty(property) != null);
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        if (told || allowsExecution(temporary)) {
+        if (configured || allowsExecution(temporary)) {
             return;
         }
         String preferred = System.getProperty(PREFERRED);

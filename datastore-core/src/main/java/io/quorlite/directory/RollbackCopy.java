@@ -49,13 +49,13 @@ final class RollbackCopy {
         Path snapshot = directory.resolve(SNAPSHOT_RECORD);
         StoppedMember member = SingleNodeRecovery.log(data);
         long first = member.firstIndex();
-        long kept = StoppedMember.recordIndex(snapshot);
-        if (first > kept + 1) {
+        long savedIndex = StoppedMember.recordIndex(snapshot);
+        if (first > savedIndex + 1) {
             log.warn(
                     "cannot roll back the database: the Raft log starts at index {}, but the saved copy needs"
                             + " the entries from index {}",
                     first,
-                    kept + 1);
+                    savedIndex + 1);
             return false;
         }
         long applied = applied(data);
@@ -72,8 +72,8 @@ final class RollbackCopy {
         Files.deleteIfExists(copy);
         Files.copy(directory.resolve(DATABASE), copy);
         // Restore the snapshot metadata first: after a crash, a database that is ahead of that metadata is valid.
-        if (kept < StoppedMember.recordIndex(data.raft().resolve(SNAPSHOT_RECORD))) {
-            if (kept == 0) {
+        if (savedIndex < StoppedMember.recordIndex(data.raft().resolve(SNAPSHOT_RECORD))) {
+            if (savedIndex == 0) {
                 DurableFile.delete(data.raft().resolve(SNAPSHOT_RECORD));
             } else {
                 DurableFile.replace(data.raft().resolve(SNAPSHOT_RECORD), Files.readAllBytes(snapshot));

@@ -22,7 +22,7 @@ final class SingleNodeRecovery {
 
     private SingleNodeRecovery() {}
 
-    static void formNewGroup(DataDirectory data, long newClusterId, StepHook checkpoint) throws IOException {
+    static void formNewGroup(DataDirectory data, long newClusterId, StepHook stepHook) throws IOException {
         if (newClusterId == 0) {
             throw new IllegalArgumentException("the new cluster ID must not be 0");
         }
@@ -37,11 +37,11 @@ final class SingleNodeRecovery {
                     position.lastTerm(),
                     position.lastIndex());
             data.saveOldIdentity();
-            checkpoint.passed("old identity kept");
+            stepHook.passed("old identity kept");
             data.replaceIdentity(before.ofSurvivor(newClusterId));
-            checkpoint.passed("new identity");
+            stepHook.passed("new identity");
         }
-        complete(data, checkpoint);
+        complete(data, stepHook);
     }
 
     /** Completes a conversion to a single-node cluster that a crash interrupted. Does nothing if none is pending. */
@@ -49,17 +49,17 @@ final class SingleNodeRecovery {
         complete(data, step -> {});
     }
 
-    private static void complete(DataDirectory data, StepHook checkpoint) throws IOException {
+    private static void complete(DataDirectory data, StepHook stepHook) throws IOException {
         MemberIdentity identity = data.identity();
         if (!identity.survivorPending()) {
             return;
         }
         StorePosition position = ClusterReassignment.reassign(data.database(), identity.clusterId());
-        checkpoint.passed("database");
+        stepHook.passed("database");
         StoppedMember member = log(data);
         CommitGroupRecount.run(data, member, position.appliedIndex());
         member.becomeSurvivor(position.appliedIndex(), position.appliedTerm());
-        checkpoint.passed("log");
+        stepHook.passed("log");
         data.replaceIdentity(identity.survivorDone());
         log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
     }

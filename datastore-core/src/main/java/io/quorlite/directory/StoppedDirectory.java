@@ -49,15 +49,15 @@ public final class StoppedDirectory implements AutoCloseable {
      * @param settings must name neither peers nor a cluster to join
      * @throws IOException if the directory is locked or already contains data
      */
-    public static StoppedDirectory create(Path directory, MemberSettings settings, DatabaseSupplier filling)
+    public static StoppedDirectory create(Path directory, MemberSettings settings, DatabaseSupplier databaseSupplier)
             throws IOException {
         if (!settings.peers().isEmpty() || settings.invitation() != null) {
             throw new IllegalArgumentException(
                     "a restored member must start as a single-node cluster, without peers or an invitation;"
                             + " other members can join it afterwards");
         }
-        MemberIdentity drawn = MemberIdentity.of(settings);
-        DataDirectory data = DataDirectory.create(directory, drawn.ofSurvivor(drawn.clusterId()), filling);
+        MemberIdentity generated = MemberIdentity.of(settings);
+        DataDirectory data = DataDirectory.create(directory, generated.ofSurvivor(generated.clusterId()), databaseSupplier);
         try {
             SingleNodeRecovery.complete(data);
             return new StoppedDirectory(data);
@@ -154,8 +154,8 @@ public final class StoppedDirectory implements AutoCloseable {
     /**
      * Forms a new single-node cluster and calls {@code checkpoint} between the steps, so that tests can interrupt it.
      */
-    void formNewGroup(long newClusterId, SingleNodeRecovery.StepHook checkpoint) throws IOException {
-        SingleNodeRecovery.formNewGroup(data, newClusterId, checkpoint);
+    void formNewGroup(long newClusterId, SingleNodeRecovery.StepHook stepHook) throws IOException {
+        SingleNodeRecovery.formNewGroup(data, newClusterId, stepHook);
     }
 
     /**

@@ -45,7 +45,7 @@ public final class DiskSpace {
     private final SpaceReserve reserve;
     private final Executor maintenance;
     private final Consumer<Boolean> fullListener;
-    private final AtomicBoolean working = new AtomicBoolean();
+    private final AtomicBoolean resizingReserve = new AtomicBoolean();
     private final AtomicLong inFlightBytes = new AtomicLong();
     private final AtomicLong answered = new AtomicLong();
     private volatile SpaceLimits limits;
@@ -133,7 +133,7 @@ public final class DiskSpace {
      * Returns whether temporary files may take {@code bytes} of disk space. Enough must remain for the member to accept
      * writes or, if the disk is already full, requests that free space.
      */
-    public boolean canLend(long bytes) {
+    public boolean hasTemporarySpace(long bytes) {
         poll();
         long left = status.freeBytes() - missingBytes() - bytes;
         return left >= (status.isFull() ? limits.releaseReserveBytes() : limits.growthBytes());
@@ -157,8 +157,8 @@ public final class DiskSpace {
     }
 
     private boolean hasSpaceFor(long growth) {
-        long coming = WRITE_AMPLIFICATION * (inFlightBytes.get() + answered.get() + growth);
-        return status.freeBytes() - missingBytes() - coming >= limits.growthBytes();
+        long pendingBytes = WRITE_AMPLIFICATION * (inFlightBytes.get() + answered.get() + growth);
+        return status.freeBytes() - missingBytes() - pendingBytes >= limits.growthBytes();
     }
 
     /**
@@ -191,7 +191,7 @@ public final class DiskSpace {
             long free = volume.freeBytes();
             limits = SpaceLimits.of(total);
             DiskStatus before = status;
-            status = new DiskStatus(room(before.room(), free), free, total);
+            status = new DiskStatus(nextLevel(before.room(), free), free, total);
             if (status.room() != before.room()) {
                 logLevelChange(before.room(), status);
             }
@@ -210,16 +210,16 @@ public final class DiskSpace {
      * Returns the free-space level. After a write was rejected, the level stays {@code FULL} until that write would
      * fit, so that its client sees the alarm.
      */
-    private Room room(Room before, long free) {
-        Room room = limits.level(before, free, reservedBytes);
-        if (room.compareTo(Room.FULL) < 0 && rejectedWriteBytes > 0) {
+    private Room nextLevel(Room before, long free) {
+        Room level = limits.level(before, free, reservedBytes);
+        if (level.compareTo(Room.FULL) < 0 && rejectedWriteBytes > 0) {
             long growth = limits.growthBytes();
             if (free - missingBytes() - rejectedWriteBytes < growth + growth / 4) {
                 return Room.FULL;
             }
             rejectedWriteBytes = 0;
         }
-        return room;
+        return level;
     }
 
     private void maintainReserve(long free) {
@@ -270,7 +270,7 @@ public final class DiskSpace {
     }
 
     private void onReserve(ReserveTask task) {
-        if (working.compareAndSet(false, true)) {
+        if (resizingReserve.compareAndSet(false, true)) {
             onMaintenance(() -> {
                 try {
                     task.run();
@@ -285,7 +285,7 @@ public final class DiskSpace {
                     reserveFailureLogged = true;
                 } finally {
                     reservedBytes = sizeOfReserve();
-                    working.set(false);
+                    resizingReserve.set(false);
                 }
             });
         }

@@ -53,7 +53,7 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
      * Returns the free disk space below which all writes are rejected, if the reserve file has already been shrunk to
      * free space.
      */
-    long noneBytes() {
+    long stopAllWritesBytes() {
         return reserveBytes / 8;
     }
 
@@ -66,14 +66,14 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
      * @param reservedBytes the current size of the reserve file
      */
     Room level(Room before, long freeBytes, long reservedBytes) {
-        if (reservedBytes <= startBytes() && isBelow(noneBytes(), freeBytes, before == Room.NONE)) {
+        if (reservedBytes <= startBytes() && isBelow(stopAllWritesBytes(), freeBytes, before == Room.NONE)) {
             return Room.NONE;
         }
-        long room = freeBytes - Math.max(0, reserveBytes - reservedBytes);
-        if (isBelow(growthBytes, room, before.compareTo(Room.FULL) >= 0)) {
+        long usableBytes = freeBytes - Math.max(0, reserveBytes - reservedBytes);
+        if (isBelow(growthBytes, usableBytes, before.compareTo(Room.FULL) >= 0)) {
             return Room.FULL;
         }
-        return isBelow(scarceBytes, room, before != Room.ENOUGH) ? Room.SCARCE : Room.ENOUGH;
+        return isBelow(scarceBytes, usableBytes, before != Room.ENOUGH) ? Room.SCARCE : Room.ENOUGH;
     }
 
     private static boolean isBelow(long limit, long bytes, boolean already) {

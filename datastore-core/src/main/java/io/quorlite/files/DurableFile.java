@@ -44,17 +44,17 @@ public final class DurableFile {
     }
 
     private static void write(Path file, byte[] content, FileAttribute<?>... permissions) throws IOException {
-        Path aside = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(aside); // a crash may have left this temporary file behind, with other permissions
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary); // a crash may have left this temporary file behind, with other permissions
         try (FileChannel channel =
-                FileChannel.open(aside, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions)) {
+                FileChannel.open(temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions)) {
             ByteBuffer rest = ByteBuffer.wrap(content);
             while (rest.hasRemaining()) {
                 channel.write(rest);
             }
             channel.force(true);
         }
-        rename(aside, file);
+        rename(temporary, file);
     }
 
     /** Atomically and durably renames a file within its directory, replacing any existing target. */

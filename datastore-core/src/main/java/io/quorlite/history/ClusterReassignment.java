@@ -71,24 +71,24 @@ public final class ClusterReassignment {
      */
     public static SortedMap<Long, Long> commitGroupCounts(Path file) {
         List<SystemRecord> records = StoreFile.records(file);
-        TreeMap<Long, Long> rounds = new TreeMap<>();
-        DatabaseBackup.names(records).keySet().forEach(id -> rounds.put(id, 0L));
-        rounds.putAll(DatabaseBackup.commitGroupCounts(records));
-        return rounds;
+        TreeMap<Long, Long> groupCounts = new TreeMap<>();
+        DatabaseBackup.names(records).keySet().forEach(id -> groupCounts.put(id, 0L));
+        groupCounts.putAll(DatabaseBackup.commitGroupCounts(records));
+        return groupCounts;
     }
 
     /**
      * Overwrites, in the key-value database {@code file}, the system records that count each SQL database's commit
      * groups (batches of SQL transactions). The map's keys are database ids; other databases are not affected.
      */
-    public static void setCommitGroupCounts(Path file, Map<Long, Long> rounds) throws IOException {
-        if (rounds.isEmpty()) {
+    public static void setCommitGroupCounts(Path file, Map<Long, Long> groupCounts) throws IOException {
+        if (groupCounts.isEmpty()) {
             return;
         }
         try (Connection connection = DatabaseCopies.openDurably(file)) {
             connection.setAutoCommit(false);
             List<SystemRecord> counts = new ArrayList<>();
-            rounds.forEach((id, count) -> counts.add(new SystemRecord(DatabaseRecord.countOf(id), Bytes.EMPTY, count)));
+            groupCounts.forEach((id, count) -> counts.add(new SystemRecord(DatabaseRecord.countOf(id), Bytes.EMPTY, count)));
             Set<String> names = counts.stream().map(SystemRecord::name).collect(Collectors.toSet());
             RecordSum before = new RecordSum();
             RecordSum after = new RecordSum();

@@ -40,7 +40,7 @@ final class Compaction {
      * After a compaction, up to 1/{@code FREE_SHARE} of the database's pages stay free for future rows instead of being
      * returned to the file system.
      */
-    private static final int FREE_SHARE = 8;
+    private static final int FREE_PAGES_DIVISOR = 8;
 
     private static final int FREE_PAGES_MIN = 128;
 
@@ -84,7 +84,7 @@ final class Compaction {
      * @param rowsMax the maximum number of rows to delete, or the equivalent amount of other work
      * @return whether no such work remains
      */
-    boolean slice(int rowsMax) {
+    boolean step(int rowsMax) {
         try {
             switch (phase) {
                 case IDLE -> startRound();
@@ -172,7 +172,7 @@ final class Compaction {
 
     private void vacuum(int rowsMax) throws SQLException {
         long excess =
-                writer.pages().free() - Math.max(FREE_PAGES_MIN, writer.pages().count() / FREE_SHARE);
+                writer.pages().free() - Math.max(FREE_PAGES_MIN, writer.pages().count() / FREE_PAGES_DIVISOR);
         if (excess <= 0) {
             phase = Phase.IDLE;
             return;

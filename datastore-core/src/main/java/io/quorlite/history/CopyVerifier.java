@@ -38,14 +38,14 @@ final class CopyVerifier {
      *
      * @throws CorruptDatabaseException if a check fails
      */
-    static CopiedDatabase verify(Path copy, Throttle pace) throws IOException {
-        CopiedDatabase numbers = readMetadata(copy);
-        try (Connection connection = DatabaseCopies.open(copy, pace)) {
+    static CopiedDatabase verify(Path copy, Throttle throttle) throws IOException {
+        CopiedDatabase metadata = readMetadata(copy);
+        try (Connection connection = DatabaseCopies.open(copy, throttle)) {
             verify(connection);
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + copy, e);
         }
-        return numbers;
+        return metadata;
     }
 
     /**

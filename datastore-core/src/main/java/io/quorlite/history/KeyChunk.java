@@ -49,7 +49,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
      * Returns a copy with a new key inserted at {@code at}. The key's history holds only its first version, at
      * {@code packed}.
      */
-    KeyChunk with(int at, Bytes key, KeyHistory history, boolean lives, long packed) {
+    KeyChunk with(int at, Bytes key, KeyHistory history, boolean exists, long packed) {
         int n = keys.length;
         Bytes[] moreKeys = Arrays.copyOf(keys, n + 1);
         KeyHistory[] moreHistories = Arrays.copyOf(histories, n + 1);
@@ -57,7 +57,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
         System.arraycopy(histories, at, moreHistories, at + 1, n - at);
         moreKeys[at] = key;
         moreHistories[at] = history;
-        return lives
+        return exists
                 ? new KeyChunk(moreKeys, moreHistories, alive + 1, packed)
                 : new KeyChunk(moreKeys, moreHistories, alive, aliveSince);
     }
@@ -66,8 +66,8 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
      * Returns a copy of this chunk with {@code alive} adjusted, after one of its keys was recreated ({@code lives} is
      * true) or deleted at the packed revision {@code packed}.
      */
-    KeyChunk changed(boolean lives, long packed) {
-        return new KeyChunk(keys, histories, alive + (lives ? 1 : -1), packed);
+    KeyChunk changed(boolean exists, long packed) {
+        return new KeyChunk(keys, histories, alive + (exists ? 1 : -1), packed);
     }
 
     /** Returns a chunk with the keys from position {@code from} (inclusive) to {@code to} (exclusive). */
@@ -76,7 +76,7 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
     }
 
     /** Returns the concatenation of this chunk and {@code next}, whose keys must come after this chunk's. */
-    KeyChunk and(KeyChunk next) {
+    KeyChunk concat(KeyChunk next) {
         Bytes[] bothKeys = Arrays.copyOf(keys, size() + next.size());
         KeyHistory[] bothHistories = Arrays.copyOf(histories, size() + next.size());
         System.arraycopy(next.keys, 0, bothKeys, size(), next.size());

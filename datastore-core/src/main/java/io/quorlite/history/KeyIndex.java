@@ -132,9 +132,9 @@ final class KeyIndex {
             long version) {
         KeyChunk chunk = chunks.get(number);
         KeyHistory history = chunk.histories()[at];
-        boolean lived = history.newest() > 0;
+        boolean existed = history.newest() > 0;
         history.append(packed, tombstone, createRevision, version);
-        if (lived == tombstone) {
+        if (existed == tombstone) {
             chunks.set(number, chunk.changed(!tombstone, packed));
         }
         return history;
@@ -146,11 +146,11 @@ final class KeyIndex {
             int at,
             Bytes key,
             KeyHistory history,
-            boolean lives,
+            boolean exists,
             long packed) {
         KeyChunk chunk = chunks.get(number);
         if (!chunk.isFull()) {
-            chunks.set(number, chunk.with(at, key, history, lives, packed));
+            chunks.set(number, chunk.with(at, key, history, exists, packed));
             return;
         }
         // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
@@ -159,9 +159,9 @@ final class KeyIndex {
         KeyChunk low = chunk.part(0, half);
         KeyChunk high = chunk.part(half, chunk.size());
         if (at < half) {
-            low = low.with(at, key, history, lives, packed);
+            low = low.with(at, key, history, exists, packed);
         } else {
-            high = high.with(at - half, key, history, lives, packed);
+            high = high.with(at - half, key, history, exists, packed);
         }
         List<KeyChunk> more = new ArrayList<>(chunks.length() + 1);
         for (int i = 0; i < chunks.length(); i++) {
@@ -334,7 +334,7 @@ final class KeyIndex {
             KeyChunk chunk = visited ? kept.get(i - first) : chunks.get(i);
             int last = fewer.size() - 1;
             if (last >= 0 && fewer.get(last).size() + chunk.size() <= KeyChunk.KEYS_MAX / 2) {
-                fewer.set(last, fewer.get(last).and(chunk));
+                fewer.set(last, fewer.get(last).concat(chunk));
             } else if (chunk.size() > 0) {
                 fewer.add(chunk);
             }

@@ -17,12 +17,12 @@ final class KeyReads {
      * The largest key index, in {@link KeyChunk}s, on which a thread that must not block may count a key range.
      * Corresponds to several hundred thousand keys.
      */
-    private static final int CHUNKS_AT_ONCE_MAX = 4_096;
+    private static final int NON_BLOCKING_COUNT_CHUNKS_MAX = 4_096;
 
     private final KeyIndex index;
     private final RowCache cache;
     private final @Nullable HistoryRows rows;
-    private final Guard guard;
+    private final CompactionCheck guard;
     private final CachedRow found = new CachedRow();
 
     /**
@@ -30,7 +30,7 @@ final class KeyReads {
      *
      * @param rows null to read only from memory; a read that needs more then throws {@link NotInMemoryException}
      */
-    KeyReads(KeyIndex index, RowCache cache, @Nullable HistoryRows rows, Guard guard) {
+    KeyReads(KeyIndex index, RowCache cache, @Nullable HistoryRows rows, CompactionCheck guard) {
         this.index = index;
         this.cache = cache;
         this.rows = rows;
@@ -38,7 +38,7 @@ final class KeyReads {
     }
 
     long count(KeyRange range, long revision) {
-        if (rows == null && !range.single() && index.chunkCount() > CHUNKS_AT_ONCE_MAX) {
+        if (rows == null && !range.single() && index.chunkCount() > NON_BLOCKING_COUNT_CHUNKS_MAX) {
             throw NotInMemoryException.INSTANCE;
         }
         long count = index.count(range, KeyIndex.limitOf(revision));
@@ -97,15 +97,15 @@ final class KeyReads {
                 histories.add(history);
             }
             if (wanted.size() == HistoryRowReader.FETCH_MAX) {
-                keep(rows, wanted, histories, fetched);
+                fetchIntoCache(rows, wanted, histories, fetched);
             }
         }
         if (!wanted.isEmpty()) {
-            keep(rows, wanted, histories, fetched);
+            fetchIntoCache(rows, wanted, histories, fetched);
         }
     }
 
-    private void keep(
+    private void fetchIntoCache(
             HistoryRows from,
             List<HistoryRowReader.Location> wanted,
             List<KeyHistory> histories,
@@ -156,7 +156,7 @@ final class KeyReads {
         /** The bytes that this scan may still add to the row cache, so that one scan does not evict everything else. */
         private long cacheBudgetBytes = cache.capacity() / 4;
 
-        private boolean enough;
+        private boolean stopped;
 
         Scan(long revision, boolean values, KeySpace.RowVisitor visitor) {
             this.revision = revision;
@@ -166,24 +166,24 @@ final class KeyReads {
 
         void run(KeyRange range) {
             index.scan(range, KeyIndex.limitOf(revision), this::next);
-            if (!enough && !wanted.isEmpty()) {
+            if (!stopped && !wanted.isEmpty()) {
                 fetch();
             }
         }
 
         private boolean next(Bytes key, long packed, KeyHistory history) {
             if (wanted.isEmpty() && cache.find(history, packed, values, found.scratch)) {
-                enough = !visitor.view(found.of(key, packed));
-                return !enough;
+                stopped = !visitor.view(found.of(key, packed));
+                return !stopped;
             }
             wanted.add(new HistoryRowReader.Location(key, packed));
             histories.add(history);
             if (wanted.size() == HistoryRowReader.FETCH_MAX) {
-                enough = !fetch();
+                stopped = !fetch();
                 wanted.clear();
                 histories.clear();
             }
-            return !enough;
+            return !stopped;
         }
 
         private boolean fetch() {
@@ -213,7 +213,7 @@ final class KeyReads {
 
     /** A check, run after each read, that a concurrent compaction has not removed the revision that was read. */
     @FunctionalInterface
-    interface Guard {
+    interface CompactionCheck {
         /** Throws if {@code revision} has been compacted. */
         void check(long revision);
     }

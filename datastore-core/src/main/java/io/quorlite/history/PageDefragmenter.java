@@ -51,7 +51,7 @@ final class PageDefragmenter {
 
     private final Writer writer;
     private final PreparedStatement next;
-    private final PreparedStatement further;
+    private final PreparedStatement rowAtOffset;
     private final PreparedStatement delete;
     private final PreparedStatement insert;
     private long packedTo = Long.MIN_VALUE;
@@ -64,7 +64,7 @@ final class PageDefragmenter {
                 .prepareStatement("SELECT revision, key, create_revision, version, lease, checksum,"
                         + " CASE WHEN length(value) <= " + VALUE_BYTES_MAX + " THEN value END"
                         + " FROM history WHERE revision > ? ORDER BY revision LIMIT " + ROWS_MAX);
-        this.further = writer.connection()
+        this.rowAtOffset = writer.connection()
                 .prepareStatement("SELECT revision FROM history WHERE revision > ? ORDER BY revision LIMIT 1 OFFSET ?");
         this.delete = writer.connection().prepareStatement("DELETE FROM history WHERE revision BETWEEN ? AND ?");
         this.insert = writer.connection()
@@ -77,7 +77,7 @@ final class PageDefragmenter {
      * @param rows whether to repack rows, which needs space in the WAL; if false, only free pages are released
      * @return whether defragmentation is complete; the next call then starts from the beginning
      */
-    boolean slice(boolean rows) {
+    boolean step(boolean rows) {
         try {
             if (rows && !rowsArePacked) {
                 packRows();
@@ -125,9 +125,9 @@ final class PageDefragmenter {
     }
 
     private void skip(int rows) throws SQLException {
-        further.setLong(1, packedTo);
-        further.setInt(2, rows - 1);
-        try (ResultSet row = further.executeQuery()) {
+        rowAtOffset.setLong(1, packedTo);
+        rowAtOffset.setInt(2, rows - 1);
+        try (ResultSet row = rowAtOffset.executeQuery()) {
             if (row.next()) {
                 packedTo = row.getLong(1);
             } else {

@@ -36,11 +36,11 @@ final class ReadView implements KeySpace {
             StorePosition position,
             Supplier<StorePosition> published,
             KeyIndex index,
-            RowCache hot,
+            RowCache cache,
             @Nullable HistoryRows rows) {
         this.position = position;
         this.published = published;
-        this.reads = new KeyReads(index, hot, rows, this::check);
+        this.reads = new KeyReads(index, cache, rows, this::check);
     }
 
     @Override

@@ -40,9 +40,9 @@ final class RowCache {
 
     /**
      * Controls cache growth: when the newest slab (1 MiB array) is full, another is allocated if more than
-     * 1/{@code FETCHED_SHARE} of it was filled after cache misses.
+     * 1/{@code GROWTH_MISS_DIVISOR} of it was filled after cache misses.
      */
-    private static final int FETCHED_SHARE = 16;
+    private static final int GROWTH_MISS_DIVISOR = 16;
 
     /** The maximum number of a key's cached versions that a lookup checks. */
     private static final int VERSIONS_MAX = 4;
@@ -116,16 +116,16 @@ final class RowCache {
             return end;
         }
         long position = (end + SLAB_BYTES - 1) / SLAB_BYTES * SLAB_BYTES;
-        if (used < slabs.length && (used < INITIAL_SLABS || fetchedBytes > SLAB_BYTES / FETCHED_SHARE)) {
+        if (used < slabs.length && (used < INITIAL_SLABS || fetchedBytes > SLAB_BYTES / GROWTH_MISS_DIVISOR)) {
             slabs[number(position)] = new byte[SLAB_BYTES];
             used++;
         } else {
             long oldest = position - (long) used * SLAB_BYTES;
             validFrom = oldest + SLAB_BYTES;
             VarHandle.fullFence(); // a reader that sees any later write also sees the eviction
-            byte[] again = slabs[number(oldest)];
+            byte[] reused = slabs[number(oldest)];
             slabs[number(oldest)] = null;
-            slabs[number(position)] = again;
+            slabs[number(position)] = reused;
         }
         fetchedBytes = 0;
         return position;
@@ -145,7 +145,7 @@ final class RowCache {
             }
             int at = offset(position);
             if ((long) LONG.get(slab, at) == packed) {
-                return scratch.take(slab, at, value) && isStillValid(position);
+                return scratch.copyFrom(slab, at, value) && isStillValid(position);
             }
             long before = (long) LONG.get(slab, at + BEFORE);
             if (!isStillValid(position) || before >= position) {
@@ -189,7 +189,7 @@ final class RowCache {
          * Copies the cached row at offset {@code at} of {@code slab} into this buffer. Returns false if the stored
          * value length is invalid, which can happen if another thread is overwriting the slab.
          */
-        private boolean take(byte[] slab, int at, boolean withValue) {
+        private boolean copyFrom(byte[] slab, int at, boolean withValue) {
             createRevision = (long) LONG.get(slab, at + CREATE);
             version = (long) LONG.get(slab, at + VERSION);
             lease = (long) LONG.get(slab, at + LEASE);

@@ -38,7 +38,7 @@ final class SqliteStaging {
      * A callback that receives, in order, the chunks of the backup that an online restore has stored in the database.
      */
     interface ChunkConsumer {
-        void next(byte[] piece) throws SQLException;
+        void next(byte[] chunk) throws SQLException;
     }
 
     private final Writer writer;
@@ -78,14 +78,14 @@ final class SqliteStaging {
      *
      * @throws CorruptDatabaseException if their total size or hash does not match {@code staging}
      */
-    static void readChunks(Connection connection, Staging staging, ChunkConsumer pieces) throws SQLException {
+    static void readChunks(Connection connection, Staging staging, ChunkConsumer consumer) throws SQLException {
         Staging found = Staging.of(staging.id(), staging.bytes());
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT data FROM staged_piece ORDER BY position")) {
             while (row.next()) {
-                byte[] piece = row.getBytes(1);
-                found = found.with(Bytes.wrap(piece));
-                pieces.next(piece);
+                byte[] chunk = row.getBytes(1);
+                found = found.with(Bytes.wrap(chunk));
+                consumer.next(chunk);
             }
         }
         if (found.staged() != staging.staged() || found.hash() != staging.hash()) {
@@ -103,15 +103,15 @@ final class SqliteStaging {
         save(staging);
     }
 
-    void stage(long position, Bytes piece, Staging after) {
+    void stage(long position, Bytes chunk, Staging after) {
         writer.requireOpen();
         try (PreparedStatement insert =
                 writer.connection().prepareStatement("INSERT INTO staged_piece (position, data) VALUES (?, ?)")) {
             insert.setLong(1, position);
-            insert.setBytes(2, piece.unsafeArray());
+            insert.setBytes(2, chunk.unsafeArray());
             insert.executeUpdate();
-            writtenBytes += piece.length();
-            writer.wrote(piece.length());
+            writtenBytes += chunk.length();
+            writer.wrote(chunk.length());
         } catch (SQLException e) {
             throw StorageException.of("staging a backup", e);
         }
@@ -142,8 +142,8 @@ final class SqliteStaging {
      * Records that the fully staged backup must replace the database's data when the database is next opened. Also sets
      * the schema version to {@link Schema#LOADING}, which older binaries that cannot do this refuse to open.
      */
-    void markForLoading(Staging decided) {
-        save(decided);
+    void markForLoading(Staging completed) {
+        save(completed);
         run(statement -> statement.executeUpdate("PRAGMA user_version = " + Schema.LOADING));
     }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * The durable key-value store: values and metadata are in SQLite, the key index is on the heap.
  *
  * <p>Only the apply thread writes. A batch consists of {@link #begin}, changes through {@link #keySpace} and the lease
- * and record methods, and {@link #commit}; {@link #save} and {@link #compactSlice} run between batches. Any thread may
+ * and record methods, and {@link #commit}; {@link #save} and {@link #compactStep} run between batches. Any thread may
  * call {@link #read}, {@link #history}, {@link #hash}, {@link #copyTo} and {@link #persist}. A batch becomes visible to
  * readers atomically when it is committed.
  *
@@ -76,8 +76,8 @@ public final class SqliteStore implements Store {
         }
 
         @Override
-        public void verify(Path copy, Throttle pace) throws IOException {
-            var unused = CopyVerifier.verify(copy, pace);
+        public void verify(Path copy, Throttle throttle) throws IOException {
+            var unused = CopyVerifier.verify(copy, throttle);
         }
     };
 
@@ -106,7 +106,7 @@ public final class SqliteStore implements Store {
     private final SqliteRecords records;
     private final SqliteStaging staging;
     private final Compaction compaction;
-    private final PageDefragmenter packing;
+    private final PageDefragmenter defragmenter;
     private final Checkpointer checkpointer;
 
     // Read from the database at startup. restoreLeases and takeRecords return these once and then clear them.
@@ -150,7 +150,7 @@ public final class SqliteStore implements Store {
         this.records = new SqliteRecords(writer);
         this.staging = new SqliteStaging(writer);
         this.compaction = new Compaction(writer, index);
-        this.packing = new PageDefragmenter(writer);
+        this.defragmenter = new PageDefragmenter(writer);
         this.checkpointer = new Checkpointer(database, () -> savedIndex, fatal);
         log.info(
                 "opened database revision={} compactRevision={} appliedIndex={} appliedTerm={} records={}",
@@ -176,13 +176,13 @@ public final class SqliteStore implements Store {
     /**
      * Opens the database with a row cache of the given size.
      *
-     * @param hotBytes the maximum size of the row cache
+     * @param cacheBytes the maximum size of the row cache
      */
-    static SqliteStore open(Path file, int readConnections, long hotBytes, Consumer<Throwable> fatal)
+    static SqliteStore open(Path file, int readConnections, long cacheBytes, Consumer<Throwable> fatal)
             throws IOException {
         SqliteDatabase<HistoryRowReader> database = openLoaded(file, readConnections);
         try {
-            return new SqliteStore(database, new RowCache(hotBytes), fatal);
+            return new SqliteStore(database, new RowCache(cacheBytes), fatal);
         } catch (SQLException e) {
             database.abandon();
             throw StorageException.of("loading " + file, e);
@@ -275,13 +275,13 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public void stage(long offset, Bytes piece, Staging after) {
-        staging.stage(offset, piece, after);
+    public void stage(long offset, Bytes chunk, Staging after) {
+        staging.stage(offset, chunk, after);
     }
 
     @Override
-    public void markForLoading(Staging decided) {
-        staging.markForLoading(decided);
+    public void markForLoading(Staging completed) {
+        staging.markForLoading(completed);
     }
 
     @Override
@@ -360,17 +360,17 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public boolean compactSlice(int rowsMax) {
+    public boolean compactStep(int rowsMax) {
         save();
-        boolean done = compaction.slice(rowsMax);
+        boolean done = compaction.step(rowsMax);
         checkpointer.batchCommitted(rowsMax, (long) rowsMax * DatabasePages.BYTES / 4);
         return done;
     }
 
     @Override
-    public boolean defragmentSlice(boolean rows) {
+    public boolean defragmentStep(boolean rows) {
         save();
-        boolean done = packing.slice(rows);
+        boolean done = defragmenter.step(rows);
         checkpointer.batchCommitted(PageDefragmenter.ROWS_MAX, PageDefragmenter.BYTES_WRITTEN);
         return done;
     }
@@ -387,9 +387,9 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public void minimizeDiskUse(boolean little) {
+    public void minimizeDiskUse(boolean lowDiskSpace) {
         save();
-        checkpointer.setLowDiskSpace(little);
+        checkpointer.setLowDiskSpace(lowDiskSpace);
     }
 
     // ---- called by any thread
@@ -484,9 +484,9 @@ public final class SqliteStore implements Store {
             seen[1] = 0;
             seen[2] = 0;
             rows.history(from, last, row -> {
-                KeyValue whole = row.withValue();
+                KeyValue keyValue = row.withValue();
                 seen[0]++;
-                seen[1] += whole.key().length() + whole.value().length();
+                seen[1] += keyValue.key().length() + keyValue.value().length();
                 seen[2] = row.packed();
                 return seen[0] < rowsMax && seen[1] < bytesMax;
             });

@@ -44,7 +44,7 @@ final class StagedBackup {
         PositionRow old;
         boolean replacesDatabases;
         try (Connection connection = DatabaseCopies.open(file)) {
-            requireNewest(connection, staging);
+            requireCheckpointed(connection, staging);
             old = MetaTable.read(connection);
             write(connection, staging, loading);
             List<SystemRecord> records = SqliteRecords.load(connection, new RecordSum());
@@ -69,7 +69,7 @@ final class StagedBackup {
      * restored database would then get too low an applied index, and entries from before the restore would be applied
      * to it.
      */
-    private static void requireNewest(Connection connection, Staging staging) throws SQLException {
+    private static void requireCheckpointed(Connection connection, Staging staging) throws SQLException {
         if (!staging.equals(SqliteStaging.read(connection))) {
             throw new StorageException(
                     "cannot load the staged backup: the database file lacks the latest transactions; another"
@@ -79,9 +79,9 @@ final class StagedBackup {
 
     private static void write(Connection from, Staging staging, Path to) throws IOException, SQLException {
         try (OutputStream out = Files.newOutputStream(to)) {
-            SqliteStaging.readChunks(from, staging, piece -> {
+            SqliteStaging.readChunks(from, staging, chunk -> {
                 try {
-                    out.write(piece);
+                    out.write(chunk);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A member's state storage: {@link SqliteStore}, or in simulations an in-memory store that can crash on demand.
  *
  * <p>Only the apply thread writes. A batch consists of {@link #begin}, changes through {@link #keySpace} and the lease
- * and record methods, and {@link #commit}; {@link #save} and {@link #compactSlice} run between batches. Any thread may
+ * and record methods, and {@link #commit}; {@link #save} and {@link #compactStep} run between batches. Any thread may
  * call {@link #read}, {@link #history}, {@link #hash}, {@link #copyTo} and {@link #persist}. A batch becomes visible to
  * readers atomically when it is committed.
  *
@@ -81,7 +81,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
          *
          * @throws io.quorlite.sqlite.CorruptDatabaseException if the copy is corrupt
          */
-        default void verify(Path copy, Throttle pace) throws IOException {}
+        default void verify(Path copy, Throttle throttle) throws IOException {}
     }
 
     /**
@@ -166,7 +166,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * @param rowsMax the maximum number of rows to delete
      * @return whether no work is left
      */
-    boolean compactSlice(int rowsMax);
+    boolean compactStep(int rowsMax);
 
     /**
      * Runs one short step of defragmentation, in a separate transaction. Do not call it between {@link #begin} and
@@ -175,7 +175,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * @param rows whether rows may be moved, which temporarily needs extra disk space
      * @return whether defragmentation is complete; the next call then starts from the beginning
      */
-    default boolean defragmentSlice(boolean rows) {
+    default boolean defragmentStep(boolean rows) {
         return true;
     }
 
@@ -198,7 +198,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Do not
      * call it between {@link #begin} and {@link #commit}.
      */
-    default void minimizeDiskUse(boolean little) {}
+    default void minimizeDiskUse(boolean lowDiskSpace) {}
 
     /** Returns the revisions and the applied log index that readers currently see. */
     StorePosition position();

@@ -34,7 +34,7 @@ public final class StoreFile {
     /** The schema version of the files that this binary creates. */
     public static final long SCHEMA = Schema.VERSION;
 
-    private static final String ABOUT = "backup";
+    private static final String METADATA_TABLE = "backup";
 
     /**
      * The number of leading bytes that identify a store file: from SQLite's magic string through the application id.
@@ -65,22 +65,22 @@ public final class StoreFile {
      *
      * @param copy a file that is not in use; after an interruption it is good only for repeating this call
      * @param backup must not exist, or must be empty
-     * @param about the backup's metadata as name-value pairs
-     * @param rounds the number of commit groups of each SQL database in the backup, by database id
+     * @param metadata the backup's metadata as name-value pairs
+     * @param groupCounts the number of commit groups of each SQL database in the backup, by database id
      */
     public static void toBackup(
-            Path copy, Path backup, Map<String, String> about, SortedMap<Long, Long> rounds, Throttle pace)
+            Path copy, Path backup, Map<String, String> metadata, SortedMap<Long, Long> groupCounts, Throttle throttle)
             throws IOException {
         try (Connection connection = DatabaseCopies.openDurably(copy)) {
             connection.setAutoCommit(false); // one transaction, because a partial change could not be repeated
             dropStaged(connection);
             List<SystemRecord> records = removeRecords(connection);
             addRecords(connection, AuthBackup.of(records));
-            addRecords(connection, DatabaseBackup.of(records, rounds));
-            writeBackupMetadata(connection, about);
+            addRecords(connection, DatabaseBackup.of(records, groupCounts));
+            writeBackupMetadata(connection, metadata);
             connection.commit();
             connection.setAutoCommit(true);
-            DatabaseCopies.vacuumInto(connection, backup, pace);
+            DatabaseCopies.vacuumInto(connection, backup, throttle);
         } catch (SQLException e) {
             throw StorageException.of("creating a backup from the snapshot " + copy, e);
         }
@@ -143,15 +143,15 @@ public final class StoreFile {
         }
     }
 
-    static void writeBackupMetadata(Connection connection, Map<String, String> about) throws SQLException {
+    static void writeBackupMetadata(Connection connection, Map<String, String> metadata) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DROP TABLE IF EXISTS " + ABOUT);
+            statement.executeUpdate("DROP TABLE IF EXISTS " + METADATA_TABLE);
             statement.executeUpdate(
-                    "CREATE TABLE " + ABOUT + " (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID");
+                    "CREATE TABLE " + METADATA_TABLE + " (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID");
         }
         try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO " + ABOUT + " (name, value) VALUES (?, ?)")) {
-            for (Map.Entry<String, String> entry : about.entrySet()) {
+                connection.prepareStatement("INSERT INTO " + METADATA_TABLE + " (name, value) VALUES (?, ?)")) {
+            for (Map.Entry<String, String> entry : metadata.entrySet()) {
                 insert.setString(1, entry.getKey());
                 insert.setString(2, entry.getValue());
                 insert.executeUpdate();
@@ -178,7 +178,7 @@ public final class StoreFile {
                 throw new IOException("cannot restore at revision " + revision
                         + ": a new cluster must start at or below revision " + Revision.MAIN_MAX / 2);
             }
-            begin(
+            initializeRestored(
                     connection,
                     0,
                     Math.max(1, meta.appliedIndex()), // at least 1, so that other members are sent a snapshot
@@ -203,7 +203,7 @@ public final class StoreFile {
         try (Connection connection = DatabaseCopies.openForChange(backup)) {
             Schema.TABLES.update(connection);
             List<SystemRecord> kept = removeRecords(connection);
-            begin(connection, old.clusterId(), old.appliedIndex(), old.appliedTerm(), old.stateHash(), revision);
+            initializeRestored(connection, old.clusterId(), old.appliedIndex(), old.appliedTerm(), old.stateHash(), revision);
             addRecords(connection, restored(records, kept));
         } catch (SQLException e) {
             throw StorageException.of("converting the backup " + backup + " into a database", e);
@@ -219,11 +219,11 @@ public final class StoreFile {
      * Prepares a backup file for use as a live database: drops its backup metadata table and sets the cluster id, log
      * position and revision. Leases restart with their full TTL, because clients had no chance to renew them.
      */
-    private static void begin(
+    private static void initializeRestored(
             Connection connection, long clusterId, long appliedIndex, long appliedTerm, long stateHash, long revision)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DROP TABLE " + ABOUT);
+            statement.executeUpdate("DROP TABLE " + METADATA_TABLE);
         }
         PositionRow meta = MetaTable.read(connection);
         RecordSum before = new RecordSum();
@@ -256,20 +256,20 @@ public final class StoreFile {
      * @throws StorageException if the file cannot be read
      */
     public static Map<String, String> backupMetadata(Path backup) {
-        Map<String, String> about = new TreeMap<>();
+        Map<String, String> metadata = new TreeMap<>();
         try (Connection connection = DatabaseCopies.open(backup)) {
             Schema.check(connection);
-            if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + ABOUT + "'")
+            if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + METADATA_TABLE + "'")
                     == 0) {
-                return about;
+                return metadata;
             }
             try (Statement statement = connection.createStatement();
-                    ResultSet row = statement.executeQuery("SELECT name, value FROM " + ABOUT)) {
+                    ResultSet row = statement.executeQuery("SELECT name, value FROM " + METADATA_TABLE)) {
                 while (row.next()) {
-                    about.put(row.getString(1), row.getString(2));
+                    metadata.put(row.getString(1), row.getString(2));
                 }
             }
-            return about;
+            return metadata;
         } catch (SQLException e) {
             throw StorageException.of("reading " + backup, e);
         }
@@ -296,8 +296,8 @@ public final class StoreFile {
      * Computes the same hash as {@link Store#hash} for a store file. Takes time in proportion to the file's size, but
      * little memory.
      */
-    public static HistoryHash hash(Path file, Throttle pace) throws IOException {
-        try (Connection connection = DatabaseCopies.open(file, pace)) {
+    public static HistoryHash hash(Path file, Throttle throttle) throws IOException {
+        try (Connection connection = DatabaseCopies.open(file, throttle)) {
             return NewestRows.hash(connection);
         } catch (SQLException e) {
             throw StorageException.of("hashing " + file, e);
@@ -332,7 +332,7 @@ public final class StoreFile {
      *
      * @throws io.quorlite.sqlite.CorruptDatabaseException if a check fails
      */
-    public static CopiedDatabase verify(Path file, Throttle pace) throws IOException {
-        return CopyVerifier.verify(file, pace);
+    public static CopiedDatabase verify(Path file, Throttle throttle) throws IOException {
+        return CopyVerifier.verify(file, throttle);
     }
 }

@@ -170,9 +170,9 @@ public final class StoreFileWriter implements AutoCloseable {
      * Adds the backup metadata, which makes the file a backup, and commits. The file is then complete but not yet
      * synced.
      */
-    public void writeBackupMetadata(Map<String, String> about) {
+    public void writeBackupMetadata(Map<String, String> metadata) {
         try (Statement statement = connection.createStatement()) {
-            StoreFile.writeBackupMetadata(connection, about);
+            StoreFile.writeBackupMetadata(connection, metadata);
             statement.executeUpdate("COMMIT");
         } catch (SQLException e) {
             throw StorageException.of("finalizing the key-value store file", e);

@@ -13,7 +13,7 @@ final class VisibleRows implements HistoryRows {
     private final UnsavedRows.View unsaved;
     private final HistoryRowReader stored;
     private final Checksum checksum = new Checksum();
-    private boolean enough;
+    private boolean stopped;
 
     VisibleRows(UnsavedRows.View unsaved, HistoryRowReader stored) {
         this.unsaved = unsaved;
@@ -42,14 +42,14 @@ final class VisibleRows implements HistoryRows {
 
     @Override
     public void history(long from, long to, HistoryRowReader.HistoryVisitor visitor) {
-        enough = false;
+        stopped = false;
         if (from < unsaved.first()) {
             stored.history(from, Math.min(to, unsaved.first() - 1), row -> {
-                enough = !visitor.row(row);
-                return !enough;
+                stopped = !visitor.row(row);
+                return !stopped;
             });
         }
-        if (!enough) {
+        if (!stopped) {
             unsaved.history(from, to, visitor, checksum);
         }
     }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * diverged. The package description gives the rules. Immutable.
  *
  * @param leader the leader's member id
- * @param told the reported hashes by member id, including the leader's; a report stays valid when the member applies
+ * @param reported the reported hashes by member id, including the leader's; a report stays valid when the member applies
  *     more entries
  * @param voters the ids of all voters, whether or not they have reported
  */
-public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long> voters) {
+public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<Long> voters) {
     /**
      * The minimum number of voters whose hashes must agree to prove that another member has diverged. One member
      * against another proves nothing, even if it is the only voter.
@@ -25,7 +25,7 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     private static final int WITNESSES_MIN = 2;
 
     public HashComparison {
-        told = Collections.unmodifiableSortedMap(new TreeMap<>(told));
+        reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
         voters = Set.copyOf(voters);
     }
 
@@ -49,12 +49,12 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      */
     public HashVerdict verdict(Set<Long> corrupt) {
         HashVerdict byMajority = verdict();
-        Hashes own = told.get(leader);
+        Hashes own = reported.get(leader);
         if (byMajority != HashVerdict.UNKNOWN || own == null || corrupt.contains(leader)) {
             return byMajority;
         }
         boolean noBetterData = voters.stream().allMatch(voter -> {
-            Hashes hashes = told.get(voter);
+            Hashes hashes = reported.get(voter);
             return hashes != null && (corrupt.contains(voter) || own.equalUpTo(hashes) >= 0);
         });
         return noBetterData ? HashVerdict.SOUND : HashVerdict.UNKNOWN;
@@ -65,14 +65,14 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      * proof is that a majority of voters, counted by {@link #witnesses}, agree on another hash at that index.
      */
     public SortedMap<Long, Long> diverged() {
-        SortedMap<Long, Long> outvoted = new TreeMap<>();
-        told.forEach((one, hashes) -> told.values().forEach(others -> {
-            long place = hashes.differentFrom(others);
-            if (place >= 0 && isProof(witnesses(one, others, place))) {
-                outvoted.merge(one, place, Math::min);
+        SortedMap<Long, Long> diverged = new TreeMap<>();
+        reported.forEach((one, hashes) -> reported.values().forEach(others -> {
+            long index = hashes.differentFrom(others);
+            if (index >= 0 && isProof(witnesses(one, others, index))) {
+                diverged.merge(one, index, Math::min);
             }
         }));
-        return outvoted;
+        return diverged;
     }
 
     /**
@@ -80,10 +80,10 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      * log index {@code place}. A voter counts only if it once had the same stored content as all voters and
      * {@code member}, and has applied every later entry itself.
      */
-    private long witnesses(long member, @Nullable Hashes data, long place) {
+    private long witnesses(long member, @Nullable Hashes data, long index) {
         return voters.stream()
-                .map(told::get)
-                .filter(voter -> voter != null && data != null && voter.equalUpTo(data) >= place)
+                .map(reported::get)
+                .filter(voter -> voter != null && data != null && voter.equalUpTo(data) >= index)
                 .filter(voter -> voter.comparedWith().containsAll(voters)
                         && voter.comparedWith().contains(member))
                 .count();
@@ -95,18 +95,18 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      * tie it lists each that is not the leader. The result is a hint for operators, not a proof.
      */
     public SortedMap<Long, Long> undecided() {
-        SortedMap<Long, Hashes> undecided = new TreeMap<>(told);
+        SortedMap<Long, Hashes> undecided = new TreeMap<>(reported);
         undecided.keySet().removeAll(diverged().keySet());
         SortedMap<Long, Long> different = new TreeMap<>();
         undecided.forEach((one, hashes) -> undecided.tailMap(one + 1).forEach((other, others) -> {
-            long place = hashes.differentFrom(others);
-            if (place >= 0) {
-                long more = agreeingVoters(one, place) - agreeingVoters(other, place);
+            long index = hashes.differentFrom(others);
+            if (index >= 0) {
+                long more = agreeingVoters(one, index) - agreeingVoters(other, index);
                 if (more < 0 || (more == 0 && one != leader)) {
-                    different.merge(one, place, Math::min);
+                    different.merge(one, index, Math::min);
                 }
                 if (more > 0 || (more == 0 && other != leader)) {
-                    different.merge(other, place, Math::min);
+                    different.merge(other, index, Math::min);
                 }
             }
         }));
@@ -118,10 +118,10 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      * member that still differs is proven wrong, and that at or after that index the leader agrees with all voters or
      * with a majority as counted by {@link #witnesses}.
      */
-    public boolean isSettledBeyond(long place) {
+    public boolean isSettledBeyond(long index) {
         return undecided().isEmpty()
-                && (agreeingVoters(leader, place) == voters.size()
-                        || isProof(witnesses(leader, told.get(leader), place)));
+                && (agreeingVoters(leader, index) == voters.size()
+                        || isProof(witnesses(leader, reported.get(leader), index)));
     }
 
     /**
@@ -131,11 +131,11 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
      */
     public Set<Long> membersWithEqualContent() {
         Set<Long> most = Set.of();
-        Hashes own = told.get(leader);
+        Hashes own = reported.get(leader);
         if (own != null) {
-            for (long place : own.contents().descendingKeySet()) {
-                Set<Long> same = told.entrySet().stream()
-                        .filter(member -> own.hasEqualContentAt(place, member.getValue()))
+            for (long index : own.contents().descendingKeySet()) {
+                Set<Long> same = reported.entrySet().stream()
+                        .filter(member -> own.hasEqualContentAt(index, member.getValue()))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toUnmodifiableSet());
                 if (same.size() > most.size() && same.containsAll(voters)) {
@@ -149,21 +149,21 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> told, Set<Long
     /**
      * Returns whether a majority of the voters agrees with {@code member} at least up to the log index {@code place}.
      */
-    public boolean isMajorityWith(long member, long place) {
-        return isMajority(agreeingVoters(member, place));
+    public boolean isMajorityWith(long member, long index) {
+        return isMajority(agreeingVoters(member, index));
     }
 
     /**
      * Counts the voters that agree with {@code member} at least up to the log index {@code place}, including the member
      * itself.
      */
-    public long agreeingVoters(long member, long place) {
-        Hashes own = told.get(member);
+    public long agreeingVoters(long member, long index) {
+        Hashes own = reported.get(member);
         return own == null
                 ? 0
                 : voters.stream()
-                        .map(told::get)
-                        .filter(others -> others != null && own.equalUpTo(others) >= place)
+                        .map(reported::get)
+                        .filter(others -> others != null && own.equalUpTo(others) >= index)
                         .count();
     }
 

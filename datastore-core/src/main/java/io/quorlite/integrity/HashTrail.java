@@ -45,16 +45,16 @@ public final class HashTrail {
      * @param content the hash of the stored content, or {@link #NO_CONTENT}
      */
     public synchronized void add(long index, long hash, long content) {
-        long place = index;
+        long scaledIndex = index;
         for (int level = 0; level < LEVELS; level++) {
-            int slot = (int) (place % INDEXES_PER_LEVEL);
+            int slot = (int) (scaledIndex % INDEXES_PER_LEVEL);
             indexes[level][slot] = index;
             hashes[level][slot] = hash;
             contents[level][slot] = content;
             if (slot != 0) {
                 return;
             }
-            place /= INDEXES_PER_LEVEL;
+            scaledIndex /= INDEXES_PER_LEVEL;
         }
     }
 
@@ -84,10 +84,10 @@ public final class HashTrail {
      * Records that a comparison found equal stored content on {@code members}, which include this member. A superset
      * that was recorded earlier is kept, because it is still evidence against a member that has diverged since.
      *
-     * @param inLife the {@link #generation} when the comparison started; the call is ignored if it has changed
+     * @param inGeneration the {@link #generation} when the comparison started; the call is ignored if it has changed
      */
-    public synchronized void compared(long inLife, Set<Long> members) {
-        if (inLife == generation && !comparedWith.containsAll(members)) {
+    public synchronized void compared(long inGeneration, Set<Long> members) {
+        if (inGeneration == generation && !comparedWith.containsAll(members)) {
             comparedWith = Set.copyOf(members);
         }
     }
@@ -96,13 +96,13 @@ public final class HashTrail {
      * Marks this member's data as diverged from the majority. Its hashes are no longer reported, so that no member is
      * compared with it.
      *
-     * @param inLife the {@link #generation} when the comparison started
+     * @param inGeneration the {@link #generation} when the comparison started
      * @return false if the data was already marked, or the database has since been replaced or reopened
      */
-    public synchronized boolean markDiverged(long inLife) {
-        boolean news = inLife == generation && !diverged;
-        diverged |= news;
-        return news;
+    public synchronized boolean markDiverged(long inGeneration) {
+        boolean newlyDiverged = inGeneration == generation && !diverged;
+        diverged |= newlyDiverged;
+        return newlyDiverged;
     }
 
     /** Returns whether this member's current database is known to have diverged from the majority. */
@@ -112,18 +112,18 @@ public final class HashTrail {
 
     public synchronized Hashes hashes() {
         TreeMap<Long, Long> known = new TreeMap<>();
-        TreeMap<Long, Long> whole = new TreeMap<>();
+        TreeMap<Long, Long> contentHashes = new TreeMap<>();
         for (int level = 0; level < LEVELS && !diverged; level++) {
             for (int slot = 0; slot < INDEXES_PER_LEVEL; slot++) {
                 long index = indexes[level][slot];
                 if (index > 0) {
                     known.put(index, hashes[level][slot]);
                     if (contents[level][slot] != NO_CONTENT) {
-                        whole.put(index, contents[level][slot]);
+                        contentHashes.put(index, contents[level][slot]);
                     }
                 }
             }
         }
-        return new Hashes(known, whole, diverged ? Set.of() : comparedWith);
+        return new Hashes(known, contentHashes, diverged ? Set.of() : comparedWith);
     }
 }

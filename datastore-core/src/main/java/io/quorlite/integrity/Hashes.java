@@ -54,13 +54,13 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
      * Returns whether this member and the member that reported {@code other} had, at the log index {@code place}, equal
      * hashes of both their applied changes and their stored data.
      */
-    boolean hasEqualContentAt(long place, Hashes other) {
-        Long hash = byIndex.get(place);
-        Long content = contents.get(place);
+    boolean hasEqualContentAt(long index, Hashes other) {
+        Long hash = byIndex.get(index);
+        Long content = contents.get(index);
         return hash != null
                 && content != null
-                && hash.equals(other.byIndex.get(place))
-                && content.equals(other.contents.get(place));
+                && hash.equals(other.byIndex.get(index))
+                && content.equals(other.contents.get(index));
     }
 
     /** Returns the number of bytes that {@link #encode} writes. */

@@ -29,23 +29,23 @@ public final class ResultVote {
      * Decides whether this member's or the leader's SQL results count, after their hashes differed.
      *
      * @param own the hash of this member's results; 0 if it has none
-     * @param leaders the hash of the leader's results
-     * @param told the result hashes that voters have reported so far, including this member's if it is a voter
+     * @param leaderHash the hash of the leader's results
+     * @param reportedHashes the result hashes that voters have reported so far, including this member's if it is a voter
      * @param voters the total number of voters
      */
-    public static Verdict of(long own, long leaders, Collection<Long> told, int voters) {
-        if (own != 0 && isMajority(own, told, voters)) {
+    public static Verdict of(long own, long leaderHash, Collection<Long> reportedHashes, int voters) {
+        if (own != 0 && isMajority(own, reportedHashes, voters)) {
             return Verdict.OWN;
         }
-        return isMajority(leaders, told, voters) || told.size() >= voters ? Verdict.LEADERS : Verdict.OPEN;
+        return isMajority(leaderHash, reportedHashes, voters) || reportedHashes.size() >= voters ? Verdict.LEADERS : Verdict.OPEN;
     }
 
     /** Returns whether a majority of the voters agrees on a result hash other than the leader's. */
-    public static boolean isOutvoted(long leaders, Collection<Long> told, int voters) {
-        return told.stream().anyMatch(hash -> hash != leaders && hash != 0 && isMajority(hash, told, voters));
+    public static boolean isOutvoted(long leaderHash, Collection<Long> reportedHashes, int voters) {
+        return reportedHashes.stream().anyMatch(hash -> hash != leaderHash && hash != 0 && isMajority(hash, reportedHashes, voters));
     }
 
-    private static boolean isMajority(long hash, Collection<Long> told, int voters) {
-        return 2 * told.stream().filter(each -> each == hash).count() > voters;
+    private static boolean isMajority(long hash, Collection<Long> reportedHashes, int voters) {
+        return 2 * reportedHashes.stream().filter(each -> each == hash).count() > voters;
     }
 }

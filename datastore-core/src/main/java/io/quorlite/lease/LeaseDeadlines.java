@@ -114,7 +114,7 @@ public final class LeaseDeadlines {
     public synchronized long renew(long leaseId, long givenMillis) {
         long nowMillis = latest(givenMillis);
         Deadline deadline = deadlines.get(leaseId);
-        if (deadline != null && deadline.recorded && !deadline.recording && deadline.expiryMillis > nowMillis) {
+        if (deadline != null && deadline.checkpointed && !deadline.checkpointPending && deadline.expiryMillis > nowMillis) {
             byCheckpoint.remove(deadline); // prevents a new checkpoint while the caller clears the old one and renews
             return CHECKPOINTED;
         }
@@ -143,11 +143,11 @@ public final class LeaseDeadlines {
         if (deadline.expiryMillis <= nowMillis) {
             return EXPIRED;
         }
-        if (deadline.recording) {
+        if (deadline.checkpointPending) {
             return CHECKPOINTING; // a proposal to clear the checkpoint could reach the log before the checkpoint itself
         }
-        if (deadline.recorded) {
-            deadline.recorded = false;
+        if (deadline.checkpointed) {
+            deadline.checkpointed = false;
             byCheckpoint.remove(deadline);
             scheduleCheckpoint(deadline, nowMillis);
         }
@@ -197,8 +197,8 @@ public final class LeaseDeadlines {
             // Round up: the checkpoint must not be less than the actual remaining time.
             long remainingSeconds = (deadline.expiryMillis - nowMillis + 999) / 1_000;
             if (remainingSeconds > 0 && remainingSeconds < deadline.ttlSeconds) {
-                deadline.recorded = true;
-                deadline.recording = true;
+                deadline.checkpointed = true;
+                deadline.checkpointPending = true;
                 due.add(new Lease(deadline.id, deadline.ttlSeconds, remainingSeconds));
             }
             scheduleCheckpoint(deadline, nowMillis);
@@ -214,7 +214,7 @@ public final class LeaseDeadlines {
         for (Lease lease : due) {
             Deadline deadline = deadlines.get(lease.id());
             if (deadline != null) {
-                deadline.recording = false;
+                deadline.checkpointPending = false;
             }
         }
     }
@@ -236,7 +236,7 @@ public final class LeaseDeadlines {
 
     private void start(Lease lease, long nowMillis, long expiryMillis) {
         Deadline deadline = new Deadline(lease.id(), lease.ttlSeconds(), expiryMillis);
-        deadline.recorded = lease.remainingSeconds() > 0;
+        deadline.checkpointed = lease.remainingSeconds() > 0;
         deadlines.put(deadline.id, deadline);
         byNextCheck.add(deadline);
         scheduleCheckpoint(deadline, nowMillis);
@@ -259,9 +259,9 @@ public final class LeaseDeadlines {
      * Sets the time at which a lease is next checked for expiry. That time is the sort key of {@code byNextCheck}, so
      * the deadline is removed from that set before the change and added again after it.
      */
-    private void scheduleExpiryCheck(Deadline deadline, long attentionMillis) {
+    private void scheduleExpiryCheck(Deadline deadline, long checkMillis) {
         byNextCheck.remove(deadline);
-        deadline.nextCheckMillis = attentionMillis;
+        deadline.nextCheckMillis = checkMillis;
         byNextCheck.add(deadline);
     }
 
@@ -306,13 +306,13 @@ public final class LeaseDeadlines {
          * Whether the replicated {@link LeaseTable} may hold a checkpointed remaining TTL for this lease that is
          * shorter than the full TTL.
          */
-        private boolean recorded;
+        private boolean checkpointed;
 
         /**
          * Whether {@link LeaseDeadlines#dueCheckpoints} has returned this lease, and its caller may not have proposed
          * the checkpoint yet.
          */
-        private boolean recording;
+        private boolean checkpointPending;
 
         Deadline(long id, long ttlSeconds, long expiryMillis) {
             this.id = id;

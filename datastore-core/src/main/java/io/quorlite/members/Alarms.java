@@ -38,7 +38,7 @@ public final class Alarms implements MemberBelongings {
     public static final int RAISED_MAX = 100;
 
     private static final String RAISED = "alarm/raised/";
-    private static final String FOUND = "alarm/found/";
+    private static final String DETECTED = "alarm/found/";
 
     /** The prefix of the log index at which a member diverged, in the stored value of its {@code CORRUPT} alarm. */
     private static final String DIFFERS = "differs-at-";
@@ -57,8 +57,8 @@ public final class Alarms implements MemberBelongings {
     private volatile Set<Type> raised = Set.of();
 
     /** Creates the alarm registry for a member that never reports being low on heap. */
-    public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> found) {
-        this(replication, records, found, () -> 0);
+    public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> detected) {
+        this(replication, records, detected, () -> 0);
     }
 
     /**
@@ -87,9 +87,9 @@ public final class Alarms implements MemberBelongings {
     public List<Alarm> all() {
         long self = replication.status().memberId();
         Stream<Alarm> own = detected.get().stream().map(type -> new Alarm(self, type));
-        Stream<Alarm> others = records.list(FOUND).stream()
-                .filter(told -> memberOf(told) != self)
-                .flatMap(told -> types(told).stream().map(type -> new Alarm(memberOf(told), type)));
+        Stream<Alarm> others = records.list(DETECTED).stream()
+                .filter(stored -> memberOf(stored) != self)
+                .flatMap(stored -> types(stored).stream().map(type -> new Alarm(memberOf(stored), type)));
         return Stream.of(own, others, raised())
                 .flatMap(each -> each)
                 .distinct()
@@ -99,8 +99,8 @@ public final class Alarms implements MemberBelongings {
 
     /** Returns the members that have reported their own database as corrupt. */
     public Set<Long> corruptMembers() {
-        return records.list(FOUND).stream()
-                .filter(told -> types(told).contains(Type.CORRUPT))
+        return records.list(DETECTED).stream()
+                .filter(stored -> types(stored).contains(Type.CORRUPT))
                 .map(Alarms::memberOf)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -110,7 +110,7 @@ public final class Alarms implements MemberBelongings {
      * Empty if no member reports that.
      */
     public OptionalLong smallestTightHeap() {
-        return records.list(FOUND).stream()
+        return records.list(DETECTED).stream()
                 .flatMap(known -> words(known).stream())
                 .filter(word -> word.startsWith(HEAP))
                 .mapToLong(word -> Long.parseLong(word.substring(HEAP.length())))
@@ -202,7 +202,7 @@ public final class Alarms implements MemberBelongings {
      * have changed. Call it periodically.
      */
     public void tick() {
-        String name = FOUND + MemberRecords.hex(replication.status().memberId());
+        String name = DETECTED + MemberRecords.hex(replication.status().memberId());
         List<String> published = records.get(name).map(Alarms::words).orElse(List.of());
         List<String> now = replication.members().size() > 1 ? ownWords() : List.of();
         if (!now.equals(published) && publishing.compareAndSet(false, true)) {
@@ -215,7 +215,7 @@ public final class Alarms implements MemberBelongings {
     @Override
     public List<Change> leftOf(Set<Long> formerMembers) {
         List<Change> left = new ArrayList<>();
-        for (String prefix : List.of(RAISED, FOUND)) {
+        for (String prefix : List.of(RAISED, DETECTED)) {
             records.list(prefix).stream()
                     .filter(known -> formerMembers.contains(memberOf(known)))
                     .forEach(known -> left.add(new Change(known.name(), null)));

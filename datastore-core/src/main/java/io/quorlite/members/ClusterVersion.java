@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class ClusterVersion {
     private static final String RECORD = "version/cluster";
-    private static final long BEGIN_SECONDS_MAX = 10;
+    private static final long INITIAL_VERSION_SECONDS_MAX = 10;
 
     private final ClusterRecords records;
     private final Release assumed;
@@ -69,7 +69,7 @@ public final class ClusterVersion {
         CompletableFuture<Boolean> reached = records.sync()
                 .thenCompose(seen -> isRecorded(wanted) ? CompletableFuture.<Void>completedFuture(null) : begun.copy())
                 .thenApply(done -> isRecorded(wanted));
-        return reached.orTimeout(BEGIN_SECONDS_MAX, TimeUnit.SECONDS)
+        return reached.orTimeout(INITIAL_VERSION_SECONDS_MAX, TimeUnit.SECONDS)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(failure instanceof TimeoutException ? stillForming() : failure));
     }
@@ -77,7 +77,7 @@ public final class ClusterVersion {
     private static ReplicationException stillForming() {
         return new ReplicationException(
                 ReplicationException.Kind.TIMEOUT,
-                "the new cluster has no version after " + BEGIN_SECONDS_MAX
+                "the new cluster has no version after " + INITIAL_VERSION_SECONDS_MAX
                         + " s, because not all of its initial members have responded; start them all and retry");
     }
 

@@ -21,7 +21,7 @@ public final class FullDisks implements MemberBelongings {
     private final ClusterRecords records;
     private final BooleanSupplier full;
     private final AtomicBoolean publishing = new AtomicBoolean();
-    private volatile boolean majority;
+    private volatile boolean quorumFull;
 
     /**
      * Creates the tracker of members' full disks.
@@ -36,7 +36,7 @@ public final class FullDisks implements MemberBelongings {
 
     /** Returns whether so many voters have full disks that no quorum has free space. */
     public boolean isQuorumFull() {
-        return majority;
+        return quorumFull;
     }
 
     /**
@@ -46,10 +46,10 @@ public final class FullDisks implements MemberBelongings {
     public void tick() {
         List<Member> members = replication.members();
         long voters = members.stream().filter(member -> !member.learner()).count();
-        long withRoom = members.stream()
+        long votersWithSpace = members.stream()
                 .filter(member -> !member.learner() && !isFull(member.id()))
                 .count();
-        majority = voters > 1 && withRoom < voters / 2 + 1;
+        quorumFull = voters > 1 && votersWithSpace < voters / 2 + 1;
         long self = replication.status().memberId();
         boolean now = members.size() > 1 && full.getAsBoolean();
         if (now != isFull(self) && publishing.compareAndSet(false, true)) {

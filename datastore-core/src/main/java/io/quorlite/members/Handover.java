@@ -30,25 +30,25 @@ public final class Handover {
     private final Replication replication;
     private final ClusterRecords records;
     private final MemberRecords attributes;
-    private final BooleanSupplier rolesAreKept;
+    private final BooleanSupplier automaticRoles;
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoClock;
 
     // whether the "stopping" attribute left by the previous process run has been cleared
-    private volatile boolean settled;
-    private volatile boolean settling;
+    private volatile boolean stoppingCleared;
+    private volatile boolean clearingStopping;
     private volatile boolean handingOver;
 
     /**
      * Creates the shutdown handover of the member {@code name}.
      *
-     * @param rolesAreKept whether automatic role management is enabled, so that the leader would promote a replacement
+     * @param automaticRoles whether automatic role management is enabled, so that the leader would promote a replacement
      */
     public Handover(
             String name,
             Replication replication,
             ClusterRecords records,
-            BooleanSupplier rolesAreKept,
+            BooleanSupplier automaticRoles,
             ScheduledExecutorService timer,
             LongSupplier nanoClock) {
         this.name = name;
@@ -56,7 +56,7 @@ public final class Handover {
         this.replication = replication;
         this.records = records;
         this.attributes = new MemberRecords(records);
-        this.rolesAreKept = rolesAreKept;
+        this.automaticRoles = automaticRoles;
         this.timer = timer;
         this.nanoClock = nanoClock;
     }
@@ -65,11 +65,11 @@ public final class Handover {
      * Starts handing this member's leadership and voter role to other members. The future never fails; it completes
      * when that is done, no member can take over, or {@code longest} has elapsed.
      */
-    public CompletableFuture<Void> begin(Duration longest) {
+    public CompletableFuture<Void> begin(Duration timeout) {
         handingOver = true;
-        long deadlineNanos = nanoClock.getAsLong() + longest.toNanos();
-        return leadership(TRANSFERS_MAX, deadlineNanos)
-                .thenCompose(done -> vote(deadlineNanos))
+        long deadlineNanos = nanoClock.getAsLong() + timeout.toNanos();
+        return handOverLeadership(TRANSFERS_MAX, deadlineNanos)
+                .thenCompose(done -> handOverVoterRole(deadlineNanos))
                 .exceptionally(failure -> {
                     log.info(
                             "{} is stopping without completing its leadership and voter handover: {}",
@@ -79,7 +79,7 @@ public final class Handover {
                 });
     }
 
-    private CompletableFuture<Void> leadership(int attempts, long deadlineNanos) {
+    private CompletableFuture<Void> handOverLeadership(int attempts, long deadlineNanos) {
         boolean alone = members().stream().noneMatch(m -> !m.learner() && m.id() != memberId);
         if (!replication.status().isLeader() || alone || attempts == 0 || isOver(deadlineNanos)) {
             return CompletableFuture.completedFuture(null);
@@ -90,20 +90,20 @@ public final class Handover {
                 done.complete(null);
             } else {
                 log.info("{} could not transfer leadership: {}", name, Reason.of(failure));
-                later(done, () -> leadership(attempts - 1, deadlineNanos));
+                later(done, () -> handOverLeadership(attempts - 1, deadlineNanos));
             }
         });
         return done;
     }
 
-    private CompletableFuture<Void> vote(long deadlineNanos) {
-        if (!rolesAreKept.getAsBoolean() || !votes() || isOver(deadlineNanos) || !hasSuccessor()) {
+    private CompletableFuture<Void> handOverVoterRole(long deadlineNanos) {
+        if (!automaticRoles.getAsBoolean() || !votes() || isOver(deadlineNanos) || !hasSuccessor()) {
             return CompletableFuture.completedFuture(null);
         }
         log.info("{} is stopping and requests that another member replace it as a voter", name);
         return attributes.change(memberId, known -> known.stopping(true)).thenCompose(changed -> {
             CompletableFuture<Void> done = new CompletableFuture<>();
-            later(done, () -> changed ? awaitDemotion(deadlineNanos) : vote(deadlineNanos));
+            later(done, () -> changed ? awaitDemotion(deadlineNanos) : handOverVoterRole(deadlineNanos));
             return done;
         });
     }
@@ -177,17 +177,17 @@ public final class Handover {
      * voter. Call it periodically while a leader is known.
      */
     public void clearStopping() {
-        if (settled || settling || handingOver) {
+        if (stoppingCleared || clearingStopping || handingOver) {
             return;
         }
-        settling = true;
+        clearingStopping = true;
         records.sync()
                 .thenCompose(seen -> handingOver
                         ? CompletableFuture.completedFuture(false)
                         : attributes.change(memberId, known -> known.stopping(false)))
                 .whenComplete((changed, failure) -> {
-                    settled = failure == null && changed;
-                    settling = false;
+                    stoppingCleared = failure == null && changed;
+                    clearingStopping = false;
                 });
     }
 }

@@ -32,15 +32,15 @@ final class InitialVersion {
     private final Replication replication;
     private final ClusterRecords records;
     private final ClusterVersion version;
-    private final VersionPoll call;
+    private final VersionPoll versionPoll;
     private final AtomicBoolean busy = new AtomicBoolean();
-    private volatile Set<Long> silentBefore = Set.of();
+    private volatile Set<Long> unresponsiveBefore = Set.of();
 
-    InitialVersion(Replication replication, ClusterRecords records, ClusterVersion version, VersionPoll call) {
+    InitialVersion(Replication replication, ClusterRecords records, ClusterVersion version, VersionPoll versionPoll) {
         this.replication = replication;
         this.records = records;
         this.version = version;
-        this.call = call;
+        this.versionPoll = versionPoll;
     }
 
     /**
@@ -66,20 +66,20 @@ final class InitialVersion {
 
     private CompletableFuture<Boolean> ask() {
         long index = replication.status().commitIndex();
-        return call.ask(REQUEST_TIMEOUT).thenCompose(answer -> {
-            List<Release> answers = answer.silent().stream()
-                    .flatMap(member -> answerOf(member).stream())
+        return versionPoll.ask(REQUEST_TIMEOUT).thenCompose(result -> {
+            List<Release> releases = result.silent().stream()
+                    .flatMap(member -> reportedRelease(member).stream())
                     .toList();
-            if (!answers.isEmpty() && answers.size() == answer.silent().size()) {
-                return setVersion(Collections.min(answers));
+            if (!releases.isEmpty() && releases.size() == result.silent().size()) {
+                return setVersion(Collections.min(releases));
             }
-            Set<Long> silent = havingReached(
+            Set<Long> unresponsive = havingReached(
                     index,
-                    answer.silent().stream()
-                            .filter(member -> answerOf(member).isEmpty())
+                    result.silent().stream()
+                            .filter(member -> reportedRelease(member).isEmpty())
                             .toList());
-            boolean older = silent.stream().anyMatch(silentBefore::contains);
-            silentBefore = silent;
+            boolean older = unresponsive.stream().anyMatch(unresponsiveBefore::contains);
+            unresponsiveBefore = unresponsive;
             return older ? setVersion(Release.FIRST) : CompletableFuture.completedFuture(false);
         });
     }
@@ -88,7 +88,7 @@ final class InitialVersion {
      * Returns the release that {@code member} reported in the current {@link VersionPoll}, or empty if it has not
      * responded. Release 0.1 never responds.
      */
-    private Optional<Release> answerOf(Member member) {
+    private Optional<Release> reportedRelease(Member member) {
         return MemberRelease.of(records, member.id())
                 .filter(reported ->
                         reported.answered() != 0 && reported.answered() == VersionPoll.currentNumber(records))

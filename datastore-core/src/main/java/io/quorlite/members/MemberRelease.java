@@ -25,8 +25,8 @@ record MemberRelease(Release release, long answered) {
         return records.get(recordName(memberId)).flatMap(MemberRelease::decode);
     }
 
-    private static Optional<MemberRelease> decode(SystemRecord told) {
-        String[] words = new String(told.value().unsafeArray(), StandardCharsets.UTF_8).split(" ", -1);
+    private static Optional<MemberRelease> decode(SystemRecord stored) {
+        String[] words = new String(stored.value().unsafeArray(), StandardCharsets.UTF_8).split(" ", -1);
         try {
             return Release.of(words[0])
                     .map(release -> new MemberRelease(release, words.length > 1 ? Long.parseLong(words[1]) : 0));

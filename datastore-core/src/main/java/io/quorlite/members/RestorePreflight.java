@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * understand the restore's log entries. Thread-safe.
  */
 public final class RestorePreflight {
-    private static final String CALL = "restore/call";
-    private static final String ANSWER = "restore/answer/";
+    private static final String REQUEST = "restore/call";
+    private static final String RESPONSE_PREFIX = "restore/answer/";
 
     private final Replication replication;
     private final ClusterRecords records;
     private final Function<Request, String> obstacle;
     private final Executor executor;
-    private volatile String answered = ""; // the last request handled, to respond only once
+    private volatile String lastHandledRequest = ""; // the last request handled, to respond only once
 
     /**
      * A request that asks every member whether it can load a backup with these properties.
@@ -71,16 +71,16 @@ public final class RestorePreflight {
      * Asks all members whether they can load a backup, by storing the request in the cluster metadata. Completes when
      * the request is committed.
      */
-    public CompletableFuture<Void> call(Request question) {
-        return change(Bytes.utf8(question.text()));
+    public CompletableFuture<Void> call(Request request) {
+        return change(Bytes.utf8(request.text()));
     }
 
     /**
      * Returns whether {@code question} is still the stored preflight request. A restore that was started on another
      * member may have replaced it.
      */
-    public boolean isCurrent(Request question) {
-        return records.get(CALL).map(RestorePreflight::text).orElse("").equals(question.text());
+    public boolean isCurrent(Request request) {
+        return records.get(REQUEST).map(RestorePreflight::text).orElse("").equals(request.text());
     }
 
     /** Deletes the preflight request and the members' responses from the cluster metadata. */
@@ -93,7 +93,7 @@ public final class RestorePreflight {
         for (Member member : replication.members()) {
             changes.add(new SystemTxn.Change(nameOf(member.id()), null));
         }
-        changes.add(new SystemTxn.Change(CALL, call));
+        changes.add(new SystemTxn.Change(REQUEST, call));
         return records.commit(new SystemTxn(List.of(), changes)).thenApply(done -> null);
     }
 
@@ -101,17 +101,17 @@ public final class RestorePreflight {
      * Returns the responses so far by member id: the reason why the member cannot load the backup, or an empty string
      * if it can.
      */
-    public Map<Long, String> responses(Request question) {
-        String start = question.number() + " ";
-        Map<Long, String> answers = new TreeMap<>();
+    public Map<Long, String> responses(Request request) {
+        String start = request.number() + " ";
+        Map<Long, String> responses = new TreeMap<>();
         for (Member member : replication.members()) {
-            String answer =
+            String response =
                     records.get(nameOf(member.id())).map(RestorePreflight::text).orElse("");
-            if (answer.startsWith(start)) {
-                answers.put(member.id(), answer.substring(start.length()));
+            if (response.startsWith(start)) {
+                responses.put(member.id(), response.substring(start.length()));
             }
         }
-        return answers;
+        return responses;
     }
 
     /**
@@ -119,25 +119,25 @@ public final class RestorePreflight {
      * cluster metadata has changed.
      */
     public void changed() {
-        SystemRecord call = records.get(CALL).orElse(null);
-        if (call != null && !text(call).equals(answered)) {
-            answered = text(call);
-            executor.execute(() -> answer(call));
+        SystemRecord call = records.get(REQUEST).orElse(null);
+        if (call != null && !text(call).equals(lastHandledRequest)) {
+            lastHandledRequest = text(call);
+            executor.execute(() -> respond(call));
         }
     }
 
-    private void answer(SystemRecord call) {
-        Request question = Request.of(text(call));
-        String text = question.number() + " " + obstacle.apply(question);
-        SystemTxn.Condition stillAsked = new SystemTxn.Condition(CALL, call.version());
-        SystemTxn.Change answer =
+    private void respond(SystemRecord call) {
+        Request request = Request.of(text(call));
+        String text = request.number() + " " + obstacle.apply(request);
+        SystemTxn.Condition stillAsked = new SystemTxn.Condition(REQUEST, call.version());
+        SystemTxn.Change response =
                 new SystemTxn.Change(nameOf(replication.status().memberId()), Bytes.utf8(text));
         // If this commit fails, the requester treats this member as not responding.
-        var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(answer)));
+        var unused = records.commit(new SystemTxn(List.of(stillAsked), List.of(response)));
     }
 
     private static String nameOf(long memberId) {
-        return ANSWER + MemberRecords.hex(memberId);
+        return RESPONSE_PREFIX + MemberRecords.hex(memberId);
     }
 
     private static String text(SystemRecord systemRecord) {

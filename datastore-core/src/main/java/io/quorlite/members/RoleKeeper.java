@@ -185,7 +185,7 @@ public final class RoleKeeper {
      * Starts the next role change or leadership transfer and returns its future, or returns null if none is needed now.
      */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
-        List<RoleMember> members = view.members().stream().map(this::considered).toList();
+        List<RoleMember> members = view.members().stream().map(this::adjustedForPlanning).toList();
         OptionalLong successor = RolePlanner.successor(members);
         if (successor.isPresent() && !isBackedOff(successor.getAsLong())) {
             long id = successor.getAsLong();
@@ -193,7 +193,7 @@ public final class RoleKeeper {
                     "{} is transferring leadership to {} because it should not remain the leader",
                     name,
                     view.nameOf(id));
-            return followed(id, replication.transferLeadership(id));
+            return tracked(id, replication.transferLeadership(id));
         }
         RoleChange change = RolePlanner.next(members, targets).orElse(null);
         if (change == null || isBackedOff(change.memberId())) {
@@ -209,7 +209,7 @@ public final class RoleKeeper {
             return null; // a learner that could replace this voter may just not have responded to the new leader yet
         }
         logDecision(change, before);
-        return followed(change.memberId(), make(change, before));
+        return tracked(change.memberId(), execute(change, before));
     }
 
     private void logDecision(RoleChange change, Role before) {
@@ -235,7 +235,7 @@ public final class RoleKeeper {
      * Adjusts a member's state before role planning: a learner whose last role change failed counts as not caught up
      * during its backoff, and a newly elected leader treats every voter as online.
      */
-    private RoleMember considered(RoleMember m) {
+    private RoleMember adjustedForPlanning(RoleMember m) {
         boolean online = m.online() || isNewLeader() && m.role() == Role.VOTER;
         boolean caughtUp = m.caughtUp() && (m.role() == Role.VOTER || !isBackedOff(m.id()));
         return new RoleMember(
@@ -257,7 +257,7 @@ public final class RoleKeeper {
      * written after a promotion, because writing it also marks a joining member as joined. If the attributes changed
      * concurrently, the change stops and the next check plans again.
      */
-    private CompletableFuture<?> make(RoleChange change, Role before) {
+    private CompletableFuture<?> execute(RoleChange change, Role before) {
         long id = change.memberId();
         if (change.role() == before) {
             return attributes.change(id, known -> known.labelled(known.label()));
@@ -275,7 +275,7 @@ public final class RoleKeeper {
                         : CompletableFuture.completedFuture(null));
     }
 
-    private CompletableFuture<?> followed(long memberId, CompletableFuture<?> change) {
+    private CompletableFuture<?> tracked(long memberId, CompletableFuture<?> change) {
         return change.whenComplete((done, failure) -> {
             if (failure == null) {
                 clearBackoff(memberId);

@@ -59,7 +59,7 @@ public final class RoleView {
      * Returns the leader's view of all members, sorted by id, counting a member as online only if it responded within
      * the last {@code heardWithinMillis} ms. Empty if this member is not the leader.
      */
-    public List<RoleMember> members(long heardWithinMillis) {
+    public List<RoleMember> members(long respondedWithinMillis) {
         List<Member> configured = replication.members();
         // read after the members, so that its last index includes the entry that added each of them
         ReplicationStatus status = replication.status();
@@ -75,7 +75,7 @@ public final class RoleView {
         for (Member member : configured) {
             MemberProgress known =
                     progressById.getOrDefault(member.id(), new MemberProgress(member.id(), 0, Long.MAX_VALUE, false));
-            members.put(member.id(), roleMember(member, known, status, heardWithinMillis));
+            members.put(member.id(), roleMember(member, known, status, respondedWithinMillis));
         }
         return new ArrayList<>(members.values());
     }
@@ -90,7 +90,7 @@ public final class RoleView {
     }
 
     private RoleMember roleMember(
-            Member member, MemberProgress progress, ReplicationStatus status, long heardWithinMillis) {
+            Member member, MemberProgress progress, ReplicationStatus status, long respondedWithinMillis) {
         MemberAttributes attributes = records.of(member.id());
         boolean leader = member.id() == status.memberId();
         return new RoleMember(
@@ -98,7 +98,7 @@ public final class RoleView {
                 member.learner() ? label(attributes) : Role.VOTER,
                 attributes.wish(),
                 leader,
-                leader || progress.silentMillis() <= heardWithinMillis,
+                leader || progress.silentMillis() <= respondedWithinMillis,
                 leader || hasCaughtUp(progress, attributes.joining(), status),
                 attributes.joining(),
                 attributes.draining() || attributes.stopping(),

@@ -29,18 +29,18 @@ public final class VersionKeeper implements MemberBelongings {
      * The number of {@link #tick} calls to skip after one found nothing to do. A change of the cluster metadata ends
      * the pause early.
      */
-    private static final int REST_TICKS = 10;
+    private static final int IDLE_TICKS = 10;
 
     private final Replication replication;
     private final ClusterRecords records;
     private final ClusterVersion version;
     private final BooleanSupplier founding;
     private final Consumer<Release> versionListener;
-    private final VersionPoll call;
-    private final InitialVersion first;
+    private final VersionPoll versionPoll;
+    private final InitialVersion initialVersion;
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile boolean changed = true;
-    private int rest; // used only by the ticking thread
+    private int ticksToSkip; // used only by the ticking thread
 
     /**
      * Creates this member's maintainer of the cluster version.
@@ -62,35 +62,35 @@ public final class VersionKeeper implements MemberBelongings {
         this.version = version;
         this.founding = founding;
         this.versionListener = versionListener;
-        this.call = new VersionPoll(replication, records, version, random, nanoClock);
-        this.first = new InitialVersion(replication, records, version, call);
+        this.versionPoll = new VersionPoll(replication, records, version, random, nanoClock);
+        this.initialVersion = new InitialVersion(replication, records, version, versionPoll);
     }
 
     /**
      * Raises the cluster version to this release. Fails with {@link ReplicationException.Kind#MEMBERSHIP} if any member
      * does not confirm within {@code patience} that it runs this release.
      */
-    public CompletableFuture<Void> raise(Duration patience) {
-        return raise(patience, ATTEMPTS_MAX);
+    public CompletableFuture<Void> raise(Duration timeout) {
+        return raise(timeout, ATTEMPTS_MAX);
     }
 
-    private CompletableFuture<Void> raise(Duration patience, int attempts) {
+    private CompletableFuture<Void> raise(Duration timeout, int attempts) {
         changed = true;
-        return call.ask(patience).thenCompose(answer -> {
-            if (answer.done()) {
+        return versionPoll.ask(timeout).thenCompose(result -> {
+            if (result.done()) {
                 return CompletableFuture.completedFuture(null);
             }
-            return answer.silent().isEmpty() && attempts > 1
-                    ? raise(patience, attempts - 1)
-                    : CompletableFuture.failedFuture(refusal(answer.silent()));
+            return result.silent().isEmpty() && attempts > 1
+                    ? raise(timeout, attempts - 1)
+                    : CompletableFuture.failedFuture(notConfirmed(result.silent()));
         });
     }
 
-    private static ReplicationException refusal(List<Member> silent) {
-        String reason = silent.isEmpty()
+    private static ReplicationException notConfirmed(List<Member> unresponsive) {
+        String reason = unresponsive.isEmpty()
                 ? "concurrent changes by other members kept interrupting the version check; retry"
-                : silent.stream().map(Member::name).collect(Collectors.joining(", "))
-                        + (silent.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
+                : unresponsive.stream().map(Member::name).collect(Collectors.joining(", "))
+                        + (unresponsive.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 
@@ -107,12 +107,12 @@ public final class VersionKeeper implements MemberBelongings {
      * idle. Call it every {@link #TICK_MILLIS}, on one thread.
      */
     public void tick() {
-        if (rest > 0 && !changed) {
-            rest--;
+        if (ticksToSkip > 0 && !changed) {
+            ticksToSkip--;
             return;
         }
         changed = false; // reset first, so that a concurrent change triggers the next tick
-        rest = poll() ? REST_TICKS : 0;
+        ticksToSkip = poll() ? IDLE_TICKS : 0;
     }
 
     /**
@@ -123,20 +123,20 @@ public final class VersionKeeper implements MemberBelongings {
         ReplicationStatus status = replication.status();
         long self = status.memberId();
         if (status.leaderId() == 0 || replication.members().stream().noneMatch(member -> member.id() == self)) {
-            call.tickWithoutLeader();
+            versionPoll.tickWithoutLeader();
             return false; // no leader, or this member has not been added yet
         }
-        boolean told = publishRelease(self);
+        boolean reported = publishRelease(self);
         if (version.hasRecord()) {
             versionListener.accept(version.recorded());
         } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
-            first.poll();
+            initialVersion.poll();
         }
         if (!founding.getAsBoolean()) {
             version.begun();
         }
-        call.tick();
-        return told && version.hasRecord() && !founding.getAsBoolean() && call.isIdle();
+        versionPoll.tick();
+        return reported && version.hasRecord() && !founding.getAsBoolean() && versionPoll.isIdle();
     }
 
     /**
@@ -144,7 +144,7 @@ public final class VersionKeeper implements MemberBelongings {
      * change the cluster metadata.
      */
     public void stop(Exception reason) {
-        call.stop(reason);
+        versionPoll.stop(reason);
     }
 
     /**
@@ -152,11 +152,11 @@ public final class VersionKeeper implements MemberBelongings {
      * latest {@link VersionPoll} request. Returns true if nothing had to be stored.
      */
     private boolean publishRelease(long self) {
-        MemberRelease told = MemberRelease.of(records, self).orElse(null);
-        long asked = VersionPoll.currentNumber(records);
-        boolean known = told != null && told.release().equals(Release.THIS) && (asked == 0 || told.answered() == asked);
+        MemberRelease reported = MemberRelease.of(records, self).orElse(null);
+        long requestNumber = VersionPoll.currentNumber(records);
+        boolean known = reported != null && reported.release().equals(Release.THIS) && (requestNumber == 0 || reported.answered() == requestNumber);
         if (!known && publishing.compareAndSet(false, true)) {
-            Change change = new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, asked).encode());
+            Change change = new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, requestNumber).encode());
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
                     .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }

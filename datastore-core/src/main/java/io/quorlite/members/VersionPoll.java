@@ -50,7 +50,7 @@ final class VersionPoll {
     private static final class Request {
         private final long number;
         private final long untilNanos;
-        private final CompletableFuture<Result> answer = new CompletableFuture<>();
+        private final CompletableFuture<Result> result = new CompletableFuture<>();
         private volatile Step step = Step.ASKING;
 
         private Request(long number, long untilNanos) {
@@ -85,35 +85,35 @@ final class VersionPoll {
         return records.get(RECORD).map(VersionPoll::number).orElse(0L);
     }
 
-    private static long number(SystemRecord call) {
-        return Long.parseLong(new String(call.value().unsafeArray(), StandardCharsets.UTF_8));
+    private static long number(SystemRecord requestRecord) {
+        return Long.parseLong(new String(requestRecord.value().unsafeArray(), StandardCharsets.UTF_8));
     }
 
     /**
      * Asks all members to confirm that they run this release, and raises the cluster version if they do so within
      * {@code patience}. If such a request is already in progress, returns its result.
      */
-    CompletableFuture<Result> ask(Duration patience) {
+    CompletableFuture<Result> ask(Duration timeout) {
         long number = Math.max(1, random.getAsLong() >>> 1);
-        Request question = new Request(number, nanoClock.getAsLong() + patience.toNanos());
-        Request other = current.compareAndExchange(null, question);
+        Request request = new Request(number, nanoClock.getAsLong() + timeout.toNanos());
+        Request other = current.compareAndExchange(null, request);
         if (other != null) {
-            return other.answer.copy();
+            return other.result.copy();
         }
         records.sync()
                 .thenCompose(seen -> isRaised()
                         ? CompletableFuture.completedFuture(true)
                         : records.commit(SystemTxn.put(RECORD, Bytes.utf8(Long.toString(number)))))
-                .whenComplete((asked, failure) -> next(question, failure));
-        return question.answer.copy();
+                .whenComplete((asked, failure) -> next(request, failure));
+        return request.result.copy();
     }
 
-    private void next(Request question, @Nullable Throwable failure) {
+    private void next(Request request, @Nullable Throwable failure) {
         if (failure == null) {
-            question.step = Step.LISTENING;
+            request.step = Step.LISTENING;
         } else {
             current.set(null);
-            question.answer.completeExceptionally(failure);
+            request.result.completeExceptionally(failure);
         }
     }
 
@@ -122,10 +122,10 @@ final class VersionPoll {
      * of {@link #tick}, on the same thread, while there is no leader.
      */
     void tickWithoutLeader() {
-        Request question = current.get();
-        if (question != null && question.step == Step.LISTENING && isOverdue(question)) {
+        Request request = current.get();
+        if (request != null && request.step == Step.LISTENING && isOverdue(request)) {
             current.set(null);
-            question.answer.completeExceptionally(
+            request.result.completeExceptionally(
                     new ReplicationException(ReplicationException.Kind.NO_LEADER, "no leader is known"));
         }
     }
@@ -135,9 +135,9 @@ final class VersionPoll {
      * cluster metadata can no longer be changed.
      */
     void stop(Exception reason) {
-        Request question = current.getAndSet(null);
-        if (question != null) {
-            question.answer.completeExceptionally(reason);
+        Request request = current.getAndSet(null);
+        if (request != null) {
+            request.result.completeExceptionally(reason);
         }
     }
 
@@ -151,27 +151,27 @@ final class VersionPoll {
      * it periodically, on one thread.
      */
     void tick() {
-        Request question = current.get();
-        if (question == null || question.step != Step.LISTENING) {
+        Request request = current.get();
+        if (request == null || request.step != Step.LISTENING) {
             return;
         }
-        SystemRecord call = records.get(RECORD).orElse(null);
+        SystemRecord requestRecord = records.get(RECORD).orElse(null);
         List<Member> silent = replication.members().stream()
-                .filter(member -> !hasAnswered(member.id(), question.number))
+                .filter(member -> !hasResponded(member.id(), request.number))
                 .toList();
         if (isRaised()) {
-            end(question, new Result(true, List.of()));
-        } else if (call == null) {
+            end(request, new Result(true, List.of()));
+        } else if (requestRecord == null) {
             current.set(null);
-            question.answer.completeExceptionally(new ReplicationException(
+            request.result.completeExceptionally(new ReplicationException(
                     ReplicationException.Kind.MEMBERSHIP, "a member that runs an older version is currently joining"));
-        } else if (number(call) != question.number) {
-            end(question, new Result(false, List.of()));
+        } else if (number(requestRecord) != request.number) {
+            end(request, new Result(false, List.of()));
         } else if (silent.isEmpty()) {
-            question.step = Step.DECIDING;
-            records.commit(raising(call)).whenComplete((raised, failure) -> next(question, failure));
-        } else if (isOverdue(question)) {
-            end(question, new Result(false, silent));
+            request.step = Step.DECIDING;
+            records.commit(raising(requestRecord)).whenComplete((raised, failure) -> next(request, failure));
+        } else if (isOverdue(request)) {
+            end(request, new Result(false, silent));
         }
     }
 
@@ -179,24 +179,24 @@ final class VersionPoll {
      * Returns the metadata transaction that raises the cluster version to this release. It has no effect if the stored
      * request {@code call} or the version has changed meanwhile, which the next {@link #tick} detects.
      */
-    private SystemTxn raising(SystemRecord call) {
+    private SystemTxn raising(SystemRecord requestRecord) {
         return new SystemTxn(
-                List.of(new Condition(RECORD, call.version()), version.unchanged()),
+                List.of(new Condition(RECORD, requestRecord.version()), version.unchanged()),
                 List.of(new Change(RECORD, null), ClusterVersion.to(Release.THIS)));
     }
 
-    private boolean isOverdue(Request question) {
-        return nanoClock.getAsLong() - question.untilNanos >= 0;
+    private boolean isOverdue(Request request) {
+        return nanoClock.getAsLong() - request.untilNanos >= 0;
     }
 
-    private void end(Request question, Result answer) {
+    private void end(Request request, Result result) {
         current.set(null);
-        question.answer.complete(answer);
+        request.result.complete(result);
     }
 
-    private boolean hasAnswered(long memberId, long number) {
+    private boolean hasResponded(long memberId, long number) {
         return MemberRelease.of(records, memberId)
-                .filter(told -> told.answered() == number && told.release().compareTo(Release.THIS) >= 0)
+                .filter(reported -> reported.answered() == number && reported.release().compareTo(Release.THIS) >= 0)
                 .isPresent();
     }
 

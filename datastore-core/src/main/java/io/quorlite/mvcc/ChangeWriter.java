@@ -56,17 +56,17 @@ final class ChangeWriter {
             return new OpResult.DeleteRange(revision(), 0, List.of());
         }
         boolean prevKv = op.prevKv() && !budget.isDiscarded();
-        List<Bytes> doomed = new ArrayList<>(1);
+        List<Bytes> keysToDelete = new ArrayList<>(1);
         List<KeyValue> previous = new ArrayList<>(0);
         keys.scan(range, KeySpace.LATEST, prevKv, kv -> {
-            doomed.add(kv.key());
+            keysToDelete.add(kv.key());
             if (prevKv && fits(kv, budget)) {
                 previous.add(kv);
             }
             return true;
         });
-        doomed.forEach(this::delete);
-        return new OpResult.DeleteRange(revision(), doomed.size(), previous);
+        keysToDelete.forEach(this::delete);
+        return new OpResult.DeleteRange(revision(), keysToDelete.size(), previous);
     }
 
     private static boolean fits(KeyValue kv, ResultMemory.Budget budget) {

@@ -121,15 +121,15 @@ public final class RangeEvaluator {
         }
     }
 
-    static MvccException futureRevision(long asked, long current) {
+    static MvccException futureRevision(long requested, long current) {
         return new MvccException(
                 MvccException.Kind.FUTURE_REVISION,
-                "revision " + asked + " is a future revision; the current revision is " + current);
+                "revision " + requested + " is a future revision; the current revision is " + current);
     }
 
-    static MvccException compacted(long asked, long compacted) {
+    static MvccException compacted(long requested, long compacted) {
         return new MvccException(
-                MvccException.Kind.COMPACTED, "revision " + asked + " is below the compacted revision " + compacted);
+                MvccException.Kind.COMPACTED, "revision " + requested + " is below the compacted revision " + compacted);
     }
 
     private static <T> T sortAndFilter(

@@ -66,9 +66,9 @@ public final class TxnEvaluator {
     }
 
     /** Deletes those of the given keys that exist, in the given order and in one revision, and returns the events. */
-    public List<KeyEvent> deleteAll(Iterable<Bytes> doomed) {
+    public List<KeyEvent> deleteAll(Iterable<Bytes> keysToDelete) {
         ChangeWriter changes = new ChangeWriter(keys, leases, subLimit);
-        for (Bytes key : doomed) {
+        for (Bytes key : keysToDelete) {
             if (keys.latest(key) != null) {
                 changes.delete(key);
             }

@@ -26,7 +26,7 @@ final class FollowerProgress {
     private final Node node;
     private final Leadership leadership;
     private final @Nullable PeerTransport transport;
-    private final PeerResponses answers;
+    private final PeerResponses responses;
     private final long aliveMillis;
 
     FollowerProgress(
@@ -34,13 +34,13 @@ final class FollowerProgress {
             Node node,
             Leadership leadership,
             @Nullable PeerTransport transport,
-            PeerResponses answers,
+            PeerResponses responses,
             Duration electionTimeout) {
         this.selfId = selfId;
         this.node = node;
         this.leadership = leadership;
         this.transport = transport;
-        this.answers = answers;
+        this.responses = responses;
         this.aliveMillis = electionTimeout.toMillis(); // long enough for several heartbeats
     }
 
@@ -66,42 +66,42 @@ final class FollowerProgress {
     }
 
     private MemberProgress other(long memberId, long term) {
-        PeerResponses.View seen = answers.view(memberId, term);
+        PeerResponses.View seen = responses.view(memberId, term);
         long silentMillis = seen.silentNanos() == Long.MAX_VALUE
                 ? Long.MAX_VALUE
                 : TimeUnit.NANOSECONDS.toMillis(seen.silentNanos());
-        return new MemberProgress(memberId, seen.matchIndex(), silentMillis, seen.copying());
+        return new MemberProgress(memberId, seen.matchIndex(), silentMillis, seen.sendingSnapshot());
     }
 
     /** Returns the highest index up to which the member's log is known to match the leader's. */
     long matchIndex(long memberId) {
-        return answers.view(memberId, leadership.view().term()).matchIndex();
+        return responses.view(memberId, leadership.view().term()).matchIndex();
     }
 
     /** Returns whether the member responded within the last election timeout. */
     boolean alive(long memberId) {
         return memberId == selfId
-                || answers.view(memberId, leadership.view().term()).respondedWithin(aliveMillis);
+                || responses.view(memberId, leadership.view().term()).respondedWithin(aliveMillis);
     }
 
     /**
      * Returns whether a follower that responded within the last minute has a match index below {@code index}. Returns
      * false if this member is not the leader.
      *
-     * @param away whether disconnected followers count; if false, they count only if they were sent a snapshot in this
+     * @param includeDisconnected whether disconnected followers count; if false, they count only if they were sent a snapshot in this
      *     term
      */
-    boolean anyBehind(List<Member> members, long index, boolean away) {
+    boolean anyBehind(List<Member> members, long index, boolean includeDisconnected) {
         Leadership.View view = leadership.view();
         if (!view.leading()) {
             return false;
         }
         for (Member member : members) {
-            PeerResponses.View seen = answers.view(member.id(), view.term());
+            PeerResponses.View seen = responses.view(member.id(), view.term());
             if (member.id() != selfId
                     && seen.matchIndex() < index
                     && seen.respondedWithin(RESTART_MILLIS_MAX)
-                    && (away || seen.copied() || isConnected(member.id()))) {
+                    && (includeDisconnected || seen.snapshotSent() || isConnected(member.id()))) {
                 return true;
             }
         }
@@ -115,7 +115,7 @@ final class FollowerProgress {
     /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */
     boolean respondedSince(long memberId, long nanos) {
         return memberId == selfId
-                || answers.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
+                || responses.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
     }
 
     /** Returns the most up-to-date of the other voters that are responding, or 0 if there is none. */

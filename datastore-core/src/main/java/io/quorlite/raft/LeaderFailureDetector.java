@@ -102,9 +102,9 @@ final class LeaderFailureDetector implements PeerListener {
                 backoff.leaderGone(false); // the leader reconnected or was replaced in the meantime
                 return;
             }
-            int turn = electionRank(view.leaderId());
-            if (turn >= 0) {
-                after(turn * staggerMillis, () -> {
+            int rank = electionRank(view.leaderId());
+            if (rank >= 0) {
+                after(rank * staggerMillis, () -> {
                     if (isGone(view)) {
                         backoff.electNow();
                     }

@@ -29,15 +29,15 @@ final class LogRetention {
         /**
          * Returns whether another member still needs entries at or before {@code index}.
          *
-         * @param away whether to count a disconnected member that may return shortly
+         * @param includeDisconnected whether to count a disconnected member that may return shortly
          */
-        boolean needs(long index, boolean away);
+        boolean needs(long index, boolean includeDisconnected);
     }
 
     private final FollowerNeeds members;
     private final LongSupplier freeBytes;
     private final LongSupplier nanoTime;
-    private long heldRecord = -1;
+    private long retainedSnapshotIndex = -1;
     private long sinceNanos;
 
     LogRetention(FollowerNeeds members, LongSupplier freeBytes, LongSupplier nanoTime) {
@@ -50,24 +50,24 @@ final class LogRetention {
      * Returns whether another member, connected or not, still needs log entries at or before the index {@code record}.
      * May be called from any thread.
      */
-    boolean isNeeded(long record) {
-        return members.needs(record, true);
+    boolean isNeeded(long snapshotIndex) {
+        return members.needs(snapshotIndex, true);
     }
 
     /**
      * Returns whether the next Raft snapshot, and with it log compaction, must be delayed for a lagging follower.
      *
-     * @param record the log index of the last snapshot
+     * @param snapshotIndex the log index of the last snapshot
      * @param entries the number of entries applied since that snapshot
      * @param bytes the size of those entries
-     * @param away whether to wait for a disconnected follower that may return shortly
+     * @param includeDisconnected whether to wait for a disconnected follower that may return shortly
      */
-    boolean shouldRetain(long record, long entries, long bytes, boolean away) {
-        if (entries >= ENTRIES_MAX || bytes >= BYTES_MAX || !members.needs(record, away)) {
+    boolean shouldRetain(long snapshotIndex, long entries, long bytes, boolean includeDisconnected) {
+        if (entries >= ENTRIES_MAX || bytes >= BYTES_MAX || !members.needs(snapshotIndex, includeDisconnected)) {
             return false;
         }
-        if (heldRecord != record) {
-            heldRecord = record;
+        if (retainedSnapshotIndex != snapshotIndex) {
+            retainedSnapshotIndex = snapshotIndex;
             sinceNanos = nanoTime.getAsLong();
         }
         return nanoTime.getAsLong() - sinceNanos < NANOS_MAX && bytes <= freeBytes.getAsLong() / FREE_SHARE;

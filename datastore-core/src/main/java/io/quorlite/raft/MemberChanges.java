@@ -35,7 +35,7 @@ final class MemberChanges {
      * How long a membership change waits for a majority of the new voters to respond. A leader tolerates connected but
      * unresponsive members for the same time.
      */
-    private static final long ANSWER_MILLIS_MAX = 2_000;
+    private static final long RESPONSE_MILLIS_MAX = 2_000;
 
     private static final long FIRST_ENTRY_MILLIS_MAX = 5_000;
     private static final long FINISH_INTERVAL_MILLIS = 1_000;
@@ -211,7 +211,7 @@ final class MemberChanges {
     }
 
     private void requireReachable(Member member) throws ReplicationException, InterruptedException {
-        membership.registry().expected(member);
+        membership.registry().addJoiningMember(member);
         membership.expect(member.id());
         if (!steps.await(REACH_MILLIS_MAX, () -> membership.isConnected(member.id()))) {
             throw refused(member.name() + " cannot be reached at " + member.peerAddress());
@@ -366,14 +366,14 @@ final class MemberChanges {
      */
     private void requireMajority(String what, List<PeerId> voters) throws ReplicationException, InterruptedException {
         long asked = System.nanoTime();
-        Supplier<List<Long>> silent = () -> voters.stream()
+        Supplier<List<Long>> unresponsive = () -> voters.stream()
                 .map(PeerIds::memberId)
                 .filter(id -> !progress.respondedSince(id, asked))
                 .toList();
-        if (!steps.await(ANSWER_MILLIS_MAX, () -> silent.get().size() * 2 < voters.size())) {
+        if (!steps.await(RESPONSE_MILLIS_MAX, () -> unresponsive.get().size() * 2 < voters.size())) {
             throw refused(what + ", too few of the " + voters.size()
                     + " voters would be reachable for a quorum; not responding: "
-                    + silent.get().stream().map(this::name).toList());
+                    + unresponsive.get().stream().map(this::name).toList());
         }
     }
 
@@ -393,12 +393,12 @@ final class MemberChanges {
         }
     }
 
-    private void recordState(long memberId, MembershipState standing)
+    private void recordState(long memberId, MembershipState state)
             throws ReplicationException, InterruptedException {
-        if (membership.registry().state(memberId).compareTo(standing) < 0) {
+        if (membership.registry().state(memberId).compareTo(state) < 0) {
             steps.append(
-                    "mark member " + name(memberId) + " as " + standing,
-                    membership.registry().entryOf(memberId, standing));
+                    "mark member " + name(memberId) + " as " + state,
+                    membership.registry().entryOf(memberId, state));
         }
     }
 

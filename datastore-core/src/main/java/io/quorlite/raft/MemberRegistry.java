@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
 final class MemberRegistry {
     private static final byte[] ENTRY_MAGIC = {(byte) 0xFE, 'M', 'B', 'R'};
     private static final int VERSION = 2;
-    private static final int VERSION_WITHOUT_STANDING = 1;
+    private static final int VERSION_WITHOUT_STATE = 1;
     private static final int CRC_BYTES = 4;
     private static final int LIST_MAX = 10_000;
     private static final int REMOVED_ANNOUNCED_MAX = 1_000;
     private static final PeerAddress UNKNOWN_ADDRESS = new PeerAddress("unknown", 0);
 
     /** One member's name, addresses and lifecycle state in the registry. */
-    private record Known(Member member, MembershipState standing) {}
+    private record Known(Member member, MembershipState state) {}
 
     private final Path file;
     private final AddressBook book;
@@ -100,9 +100,9 @@ final class MemberRegistry {
      * Creates a log entry that lists all known members plus the joining member {@code newcomer}, which learns the other
      * members' addresses from it.
      */
-    synchronized byte[] entryWith(Member newcomer) {
+    synchronized byte[] entryWith(Member joiningMember) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
-        all.put(newcomer.id(), new Known(withoutRole(newcomer), state(newcomer.id())));
+        all.put(joiningMember.id(), new Known(withoutRole(joiningMember), state(joiningMember.id())));
         return entry(all.values());
     }
 
@@ -118,9 +118,9 @@ final class MemberRegistry {
      * Creates a log entry that changes a member's state. It omits the address, because the member may have announced a
      * newer one.
      */
-    synchronized byte[] entryOf(long id, MembershipState standing) {
+    synchronized byte[] entryOf(long id, MembershipState state) {
         Member found = member(id, false);
-        return entry(List.of(new Known(new Member(id, found.name(), UNKNOWN_ADDRESS, false), standing)));
+        return entry(List.of(new Known(new Member(id, found.name(), UNKNOWN_ADDRESS, false), state)));
     }
 
     /** Creates a log entry that marks all members except {@code self} as removed, for forcing a single-node cluster. */
@@ -140,14 +140,14 @@ final class MemberRegistry {
      * members. The list keeps a peer that is replaying old configurations from connecting to removed members.
      */
     synchronized byte[] announcement(Member member) {
-        List<Known> told = new ArrayList<>();
-        told.add(new Known(withoutRole(member), MembershipState.KNOWN));
+        List<Known> announced = new ArrayList<>();
+        announced.add(new Known(withoutRole(member), MembershipState.KNOWN));
         former().stream()
                 .limit(REMOVED_ANNOUNCED_MAX)
                 .map(each ->
                         new Known(new Member(each.id(), each.name(), UNKNOWN_ADDRESS, false), MembershipState.REMOVED))
-                .forEach(told::add);
-        return encode(told);
+                .forEach(announced::add);
+        return encode(announced);
     }
 
     /**
@@ -155,13 +155,13 @@ final class MemberRegistry {
      * removed. This is how a leader learns the new address of a member that it cannot reach. The message affects only
      * connections; the stored registry changes only through the Raft log.
      */
-    synchronized void announced(long id, byte[] introduction) throws IOException {
-        for (Known each : decode(introduction)) {
-            long spokenOf = each.member().id();
-            if (each.standing() == MembershipState.REMOVED) {
-                reportedRemoved.add(spokenOf);
-                book.remove(spokenOf);
-            } else if (spokenOf == id && known.containsKey(id) && !isGone(id)) {
+    synchronized void announced(long id, byte[] announcement) throws IOException {
+        for (Known each : decode(announcement)) {
+            long announcedId = each.member().id();
+            if (each.state() == MembershipState.REMOVED) {
+                reportedRemoved.add(announcedId);
+                book.remove(announcedId);
+            } else if (announcedId == id && known.containsKey(id) && !isGone(id)) {
                 book.put(id, each.member().peerAddress());
             }
         }
@@ -175,8 +175,8 @@ final class MemberRegistry {
     }
 
     /** Makes a joining member's address known to the peer transport, before the Raft log mentions that member. */
-    void expected(Member newcomer) {
-        book.put(newcomer.id(), newcomer.peerAddress());
+    void addJoiningMember(Member joiningMember) {
+        book.put(joiningMember.id(), joiningMember.peerAddress());
     }
 
     /** Returns whether {@code member}'s current name and addresses have been replicated to all members. */
@@ -197,13 +197,13 @@ final class MemberRegistry {
 
     /** Merges an encoded member list into the registry and stores the result durably. */
     synchronized void merge(byte[] list) throws IOException {
-        List<Known> learnt = decode(list);
-        for (Known each : learnt) {
+        List<Known> received = decode(list);
+        for (Known each : received) {
             if (!each.member().peerAddress().equals(UNKNOWN_ADDRESS)) {
                 replicated.put(each.member().id(), each.member());
             }
         }
-        if (put(learnt)) {
+        if (put(received)) {
             save();
         }
     }
@@ -251,7 +251,7 @@ final class MemberRegistry {
      */
     synchronized MembershipState state(long id) {
         Known found = known.get(id);
-        return found == null ? MembershipState.KNOWN : found.standing();
+        return found == null ? MembershipState.KNOWN : found.state();
     }
 
     boolean removed(long id) {
@@ -259,9 +259,9 @@ final class MemberRegistry {
     }
 
     /** Returns the IDs of the members in the given state. */
-    synchronized List<Long> with(MembershipState standing) {
+    synchronized List<Long> with(MembershipState state) {
         return known.values().stream()
-                .filter(each -> each.standing() == standing)
+                .filter(each -> each.state() == state)
                 .map(each -> each.member().id())
                 .toList();
     }
@@ -269,14 +269,14 @@ final class MemberRegistry {
     /** Returns the removed members, with their last names and addresses. */
     synchronized List<Member> former() {
         return known.values().stream()
-                .filter(each -> each.standing() == MembershipState.REMOVED)
+                .filter(each -> each.state() == MembershipState.REMOVED)
                 .map(Known::member)
                 .toList();
     }
 
-    private synchronized boolean put(Collection<Known> learnt) {
+    private synchronized boolean put(Collection<Known> received) {
         boolean changed = false;
-        for (Known each : learnt) {
+        for (Known each : received) {
             long id = each.member().id();
             Known before = known.get(id);
             Known now = before == null ? each : merged(before, each);
@@ -291,8 +291,8 @@ final class MemberRegistry {
         return changed;
     }
 
-    private static Known merged(Known before, Known learnt) {
-        Member now = learnt.member().peerAddress().equals(UNKNOWN_ADDRESS) ? before.member() : learnt.member();
+    private static Known merged(Known before, Known received) {
+        Member now = received.member().peerAddress().equals(UNKNOWN_ADDRESS) ? before.member() : received.member();
         if (now.clientUrls().isEmpty()) { // an update without client URLs keeps the known ones
             now = new Member(
                     now.id(),
@@ -301,7 +301,7 @@ final class MemberRegistry {
                     false,
                     before.member().clientUrls());
         }
-        return new Known(now, before.standing().max(learnt.standing()));
+        return new Known(now, before.state().max(received.state()));
     }
 
     private static Member withoutRole(Member member) {
@@ -323,7 +323,7 @@ final class MemberRegistry {
                 for (String url : member.clientUrls()) {
                     out.writeUTF(url);
                 }
-                out.writeByte(each.standing().ordinal());
+                out.writeByte(each.state().ordinal());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -334,7 +334,7 @@ final class MemberRegistry {
     private static List<Known> decode(byte[] list) throws IOException {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(list))) {
             int version = in.readInt();
-            if (version != VERSION && version != VERSION_WITHOUT_STANDING) {
+            if (version != VERSION && version != VERSION_WITHOUT_STATE) {
                 throw new CorruptLogException("the member list has the unsupported format version " + version
                         + "; this release supports versions up to " + VERSION);
             }

@@ -93,7 +93,7 @@ final class Membership {
 
     /** Keeps connections to the given joining members, and returns the IDs of those that are connected. */
     Set<Long> reach(Collection<Member> wanted) {
-        wanted.forEach(registry::expected);
+        wanted.forEach(registry::addJoiningMember);
         Set<Long> ids = wanted.stream().map(Member::id).collect(Collectors.toUnmodifiableSet());
         if (!ids.equals(joiningMembers)) {
             joiningMembers = ids;
@@ -103,8 +103,8 @@ final class Membership {
     }
 
     /** Handles a peer's address announcement ({@link MemberRegistry#announced}) and updates the connections. */
-    void announced(long id, byte[] introduction) throws IOException {
-        registry.announced(id, introduction);
+    void announced(long id, byte[] announcement) throws IOException {
+        registry.announced(id, announcement);
         connect();
     }
 
@@ -137,12 +137,12 @@ final class Membership {
      * Returns the members in the given state that are not in the configuration. They were taken out for a promotion,
      * demotion or removal that has not finished.
      */
-    List<Long> outsideConfiguration(MembershipState standing) {
-        return outsideConfiguration(standing, current);
+    List<Long> outsideConfiguration(MembershipState state) {
+        return outsideConfiguration(state, current);
     }
 
-    private List<Long> outsideConfiguration(MembershipState standing, Configuration now) {
-        return registry.with(standing).stream()
+    private List<Long> outsideConfiguration(MembershipState state, Configuration now) {
+        return registry.with(state).stream()
                 .filter(id ->
                         !now.contains(PeerIds.of(id)) && !now.getLearners().contains(PeerIds.of(id)))
                 .toList();

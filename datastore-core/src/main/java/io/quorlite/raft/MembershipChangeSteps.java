@@ -54,14 +54,14 @@ final class MembershipChangeSteps {
      * @param what describes the operation in error messages
      */
     void run(String what, Step step, BooleanSupplier effect) throws ReplicationException, InterruptedException {
-        CompletableFuture<Status> answer = new CompletableFuture<>();
+        CompletableFuture<Status> result = new CompletableFuture<>();
         unanswered.incrementAndGet();
-        answer.whenComplete((status, error) -> unanswered.decrementAndGet());
+        result.whenComplete((status, error) -> unanswered.decrementAndGet());
         try {
-            step.start(answer::complete);
+            step.start(result::complete);
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS_MAX);
-            while (!answer.isDone() || answer.join().isOk()) {
-                if (answer.isDone() && effect.getAsBoolean()) {
+            while (!result.isDone() || result.join().isOk()) {
+                if (result.isDone() && effect.getAsBoolean()) {
                     return;
                 }
                 if (System.nanoTime() > deadline) {
@@ -69,22 +69,22 @@ final class MembershipChangeSteps {
                             Kind.TIMEOUT, what + ": timed out and may still take effect; check the member list later");
                 }
                 proposeEmptyEntry();
-                pause(answer, effect);
+                pause(result, effect);
             }
         } catch (IllegalStateException | IllegalArgumentException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
             throw new ReplicationException(Kind.LEADER_CHANGED, what + ": " + e.getMessage());
         }
-        throw failure(what, answer.join());
+        throw failure(what, result.join());
     }
 
-    private static void pause(CompletableFuture<Status> answer, BooleanSupplier effect) throws InterruptedException {
-        if (answer.isDone()) {
+    private static void pause(CompletableFuture<Status> result, BooleanSupplier effect) throws InterruptedException {
+        if (result.isDone()) {
             poll(EMPTY_ENTRY_MILLIS, effect);
             return;
         }
         try {
-            answer.get(EMPTY_ENTRY_MILLIS, TimeUnit.MILLISECONDS);
+            result.get(EMPTY_ENTRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             // The caller polls again.
         } catch (ExecutionException e) {
@@ -96,19 +96,19 @@ final class MembershipChangeSteps {
      * Waits up to {@code millis} for the condition {@code level} to hold, and returns false on timeout. First proposes
      * an empty log entry, so that followers respond and SOFAJRaft rechecks their progress.
      */
-    boolean await(long millis, BooleanSupplier level) throws InterruptedException {
+    boolean await(long millis, BooleanSupplier condition) throws InterruptedException {
         proposeEmptyEntry();
-        return poll(millis, level);
+        return poll(millis, condition);
     }
 
-    private static boolean poll(long millis, BooleanSupplier level) throws InterruptedException {
+    private static boolean poll(long millis, BooleanSupplier condition) throws InterruptedException {
         for (long waited = 0; waited < millis; waited += POLL_MILLIS) {
-            if (level.getAsBoolean()) {
+            if (condition.getAsBoolean()) {
                 return true;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        return level.getAsBoolean();
+        return condition.getAsBoolean();
     }
 
     /** Proposes an empty log entry, which makes SOFAJRaft recheck whether a joining member has caught up. */

@@ -136,7 +136,7 @@ final class ObservedLogStorage implements LogStorage {
      * finds while it opens.
      */
     private LogStorageOptions recordingConfigurations(LogStorageOptions options) {
-        ConfigurationManager engines = options.getConfigurationManager();
+        ConfigurationManager delegate = options.getConfigurationManager();
         LogStorageOptions own = new LogStorageOptions();
         own.setGroupId(options.getGroupId());
         own.setLogEntryCodecFactory(options.getLogEntryCodecFactory());
@@ -144,7 +144,7 @@ final class ObservedLogStorage implements LogStorage {
             @Override
             public boolean add(ConfigurationEntry entry) {
                 recovered.add(entry.getId().getIndex());
-                return engines.add(entry);
+                return delegate.add(entry);
             }
         });
         return own;

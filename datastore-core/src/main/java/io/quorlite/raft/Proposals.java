@@ -100,12 +100,12 @@ final class Proposals {
         append(entry, term, new LocalCompletion(listener));
     }
 
-    private void append(byte[] entry, long term, Completion ending) {
+    private void append(byte[] entry, long term, Completion completion) {
         if (!acquire(entry.length)) {
-            ending.refused(overloaded());
+            completion.refused(overloaded());
             return;
         }
-        EngineNode.propose(node, new Task(ByteBuffer.wrap(entry), new AppendClosure(ending, entry.length), term));
+        EngineNode.propose(node, new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
     }
 
     private void forward(PeerTransport to, byte[] entry, ProposalListener listener, Leadership.View leader) {
@@ -128,11 +128,11 @@ final class Proposals {
         });
     }
 
-    private static void report(ProposalListener listener, PeerResponse answer) {
-        switch (answer.outcome()) {
+    private static void report(ProposalListener listener, PeerResponse response) {
+        switch (response.outcome()) {
             case DONE -> {} // the proposer sees success when it applies the entry
-            case REFUSED -> listener.refused(answer.reason());
-            case UNKNOWN -> listener.unknown(answer.reason());
+            case REFUSED -> listener.refused(response.reason());
+            case UNKNOWN -> listener.unknown(response.reason());
         }
     }
 
@@ -216,11 +216,11 @@ final class Proposals {
 
     /** The callback that SOFAJRaft runs once per proposal, after the entry was applied locally or has failed. */
     private final class AppendClosure implements Closure {
-        private final Completion ending;
+        private final Completion completion;
         private final int length;
 
-        AppendClosure(Completion ending, int length) {
-            this.ending = ending;
+        AppendClosure(Completion completion, int length) {
+            this.completion = completion;
             this.length = length;
         }
 
@@ -228,14 +228,14 @@ final class Proposals {
         public void run(Status status) {
             release(length);
             if (status.isOk()) {
-                ending.applied();
+                completion.applied();
                 return;
             }
-            ReplicationException refusal = ProposalRejection.of(status);
-            if (refusal != null) {
-                ending.refused(refusal);
+            ReplicationException rejection = ProposalRejection.of(status);
+            if (rejection != null) {
+                completion.refused(rejection);
             } else {
-                ending.unknown(new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(status.getErrorMsg())));
+                completion.unknown(new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(status.getErrorMsg())));
             }
         }
     }

@@ -50,7 +50,7 @@ final class RaftMember {
     private static final long TRANSFER_MILLIS_MAX = 1_000;
     private static final long TRANSFER_PAUSE_MILLIS = 20;
     private static final int RPC_THREADS = 4;
-    private static final AtomicLong ALONE = new AtomicLong();
+    private static final AtomicLong NEXT_LOCAL_GROUP_SUFFIX = new AtomicLong();
 
     private final RaftConfig config;
     private final Replica replica;
@@ -66,7 +66,7 @@ final class RaftMember {
     private final QuorliteNodeOptions options;
     private final Leadership leadership;
     private final Membership membership;
-    private final LostLogTailPolicy tail;
+    private final LostLogTailPolicy lostTailPolicy;
     private final Proposals proposals;
     private final ReadBarriers barriers;
     private final Snapshots snapshots;
@@ -109,8 +109,8 @@ final class RaftMember {
         this.node = engine.node();
         this.leadership = new Leadership(this::leadershipChanged);
         this.membership = new Membership(selfId, registry, log, replica, transport, initial);
-        this.tail = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
-        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, tail::mayStand);
+        this.lostTailPolicy = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
+        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, lostTailPolicy::mayStand);
         CommitNotifier notifier = new CommitNotifier(selfId);
         this.options = new QuorliteNodeOptions(transport, backoff, notifier);
         this.progress = new FollowerProgress(
@@ -161,7 +161,7 @@ final class RaftMember {
      */
     private static String groupId(RaftConfig config) {
         String id = "q" + Long.toHexString(config.clusterId());
-        return config.networked() ? id : id + "-" + ALONE.incrementAndGet();
+        return config.networked() ? id : id + "-" + NEXT_LOCAL_GROUP_SUFFIX.incrementAndGet();
     }
 
     private @Nullable SnapshotReceiver receiver(MemberRegistry registry) {
@@ -215,18 +215,18 @@ final class RaftMember {
 
     private void listen(PeerTransport peers) throws IOException {
         peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
-        peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.answer(question, reply));
-        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> answer(question, reply));
+        peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.handleReadIndexRequest(question, reply));
+        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> handleLeaderRequest(question, reply));
         peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);
         peers.addListener(announcingListener(peers));
         peers.addListener(new LeaderFailureDetector(
                 config.self().id(), leadership, membership, peers, backoff, timer, config.electionTimeout()));
         snapshotSender.serve(peers);
-        SnapshotReceiver copied =
+        SnapshotReceiver snapshotReceiver =
                 Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
-        copied.deleteLeftovers(snapshotSenderThread);
-        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), copied);
-        rpc.takeEntriesWhile(replica::hasRoom);
+        snapshotReceiver.deleteLeftovers(snapshotSenderThread);
+        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), snapshotReceiver);
+        rpc.acceptEntriesWhile(replica::hasRoom);
         server = rpc;
         peers.start();
         rpc.init(null);
@@ -240,12 +240,12 @@ final class RaftMember {
         return new VotingPolicy() {
             @Override
             public boolean mayVoteFor(long lastTerm, long lastIndex) {
-                return membership.known() && tail.mayVoteFor(lastTerm, lastIndex);
+                return membership.known() && lostTailPolicy.mayVoteFor(lastTerm, lastIndex);
             }
 
             @Override
             public boolean mayStand() {
-                return tail.mayStand();
+                return lostTailPolicy.mayStand();
             }
 
             @Override
@@ -293,9 +293,9 @@ final class RaftMember {
         };
     }
 
-    private void announced(long from, byte[] introduction, PeerReply reply) {
+    private void announced(long from, byte[] announcement, PeerReply reply) {
         try {
-            membership.announced(from, introduction);
+            membership.announced(from, announcement);
         } catch (IOException e) {
             LOG.debug("cannot decode the address announcement from member {}", MemberIds.text(from), e);
         }
@@ -308,27 +308,27 @@ final class RaftMember {
         transfers.leadershipChanged(view);
     }
 
-    CompletableFuture<byte[]> askLeader(byte[] question) {
+    CompletableFuture<byte[]> askLeader(byte[] request) {
         Leadership.View view = leadership.view();
         if (view.leading()) {
-            return replica.answer(question);
+            return replica.answer(request);
         }
         if (view.leaderId() == 0 || transport == null) {
             return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
         }
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         transport
-                .call(view.leaderId(), PeerKinds.LEADER_REQUEST, question, config.forwardTimeout())
+                .call(view.leaderId(), PeerKinds.LEADER_REQUEST, request, config.forwardTimeout())
                 .whenComplete((bytes, error) -> {
                     if (error != null) {
                         result.completeExceptionally(PeerResponse.reason(error));
                         return;
                     }
-                    PeerResponse answer = PeerResponse.decode(bytes);
-                    if (answer.outcome() == PeerResponse.Outcome.DONE) {
-                        result.complete(answer.value());
+                    PeerResponse response = PeerResponse.decode(bytes);
+                    if (response.outcome() == PeerResponse.Outcome.DONE) {
+                        result.complete(response.value());
                     } else {
-                        result.completeExceptionally(answer.reason());
+                        result.completeExceptionally(response.reason());
                     }
                 });
         return result;
@@ -345,27 +345,27 @@ final class RaftMember {
         return receiver.fetch(new SnapshotUri(view.leaderId(), new byte[0], members), leastIndex, installation);
     }
 
-    private void answer(byte[] question, PeerReply reply) {
+    private void handleLeaderRequest(byte[] request, PeerReply reply) {
         if (!leadership.view().leading()) {
             reply.send(PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader")));
             return;
         }
-        replica.answer(question)
-                .whenComplete((answer, error) ->
-                        reply.send(error == null ? encodeIfFits(answer) : PeerResponse.failed(error)));
+        replica.answer(request)
+                .whenComplete((response, error) ->
+                        reply.send(error == null ? encodeIfFits(response) : PeerResponse.failed(error)));
     }
 
     /**
      * Encodes the leader's response to a forwarded request, or a {@code TOO_LARGE} error if it exceeds the size limit
      * for messages between members. The transport's generic error would make the caller retry.
      */
-    private byte[] encodeIfFits(byte[] answer) {
-        byte[] done = PeerResponse.done(answer);
+    private byte[] encodeIfFits(byte[] response) {
+        byte[] done = PeerResponse.done(response);
         return transport == null || done.length <= transport.config().payloadBytesMax()
                 ? done
                 : PeerResponse.failed(new ReplicationException(
                         Kind.TOO_LARGE,
-                        "the response of " + answer.length
+                        "the response of " + response.length
                                 + " bytes exceeds the size limit for messages between members"));
     }
 

@@ -62,7 +62,7 @@ public final class RaftReplication implements Replication {
 
     private final RaftConfig config;
     private final PeerTransportConfig transportConfig;
-    private final RaftEnvironment ports;
+    private final RaftEnvironment environment;
     private volatile @Nullable RaftMember member;
     private @Nullable Replica replica;
     private boolean closed;
@@ -93,17 +93,17 @@ public final class RaftReplication implements Replication {
     }
 
     /** Creates an instance on a simulated disk and network, for fault injection. */
-    RaftReplication(RaftConfig config, RaftEnvironment ports) {
-        this(config, transport(config), ports);
+    RaftReplication(RaftConfig config, RaftEnvironment environment) {
+        this(config, transport(config), environment);
     }
 
-    private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftEnvironment ports) {
+    private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftEnvironment environment) {
         if (transportConfig.memberId() != config.self().id() || transportConfig.clusterId() != config.clusterId()) {
             throw new IllegalArgumentException("the transport configuration belongs to another member or cluster");
         }
         this.config = config;
         this.transportConfig = transportConfig;
-        this.ports = ports;
+        this.environment = environment;
     }
 
     @Override
@@ -120,19 +120,19 @@ public final class RaftReplication implements Replication {
         FatalFailures failures = new FatalFailures(replica, config.self().name());
         SnapshotMeta record = SnapshotRecord.read(config.directory().resolve("snapshot"));
         long recordIndex = record == null ? 0 : record.getLastIncludedIndex();
-        VoteStore votes = VoteStore.open(ports.disk(), config.directory().resolve("vote"), failures::fatal);
+        VoteStore votes = VoteStore.open(environment.disk(), config.directory().resolve("vote"), failures::fatal);
         SegmentedLogStorage segments = null;
         boolean opened = false;
         try {
             segments = SegmentedLogStorage.open(
-                    ports.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
+                    environment.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
             boolean alone = !config.networked() || isOnlyVoter(segments.recoveredConfiguration(), record);
             requireMatchingLog(replica, segments.getLastLogIndex(), recordIndex, votes.getTerm(), alone);
             AddressBook book = new AddressBook();
             MemberRegistry registry = MemberRegistry.open(
                     config.directory().resolve("members"), book, config.self(), config.initialMembers());
             PeerTransport transport =
-                    config.networked() ? ports.transports().create(transportConfig, book, registry::removed) : null;
+                    config.networked() ? environment.transports().create(transportConfig, book, registry::removed) : null;
             RaftMember starting = new RaftMember(
                     config,
                     replica,
@@ -144,7 +144,7 @@ public final class RaftReplication implements Replication {
                     registry,
                     transport,
                     initialConfiguration());
-            starting.start(ports.timers());
+            starting.start(environment.timers());
             opened = true;
             return starting;
         } finally {
@@ -305,11 +305,11 @@ public final class RaftReplication implements Replication {
         if (!config.networked() || running == null || running.failed()) {
             return !config.networked();
         }
-        boolean told = running.membership().registry().isReplicated(config.self());
-        if (!told) {
+        boolean replicated = running.membership().registry().isReplicated(config.self());
+        if (!replicated) {
             running.proposals().propose(MemberRegistry.entryOf(config.self()), IGNORE_OUTCOME);
         }
-        return told;
+        return replicated;
     }
 
     @Override
@@ -329,11 +329,11 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
-    public Set<Long> reach(Collection<Member> newcomers) {
+    public Set<Long> reach(Collection<Member> joiningMembers) {
         RaftMember running = member;
         return running == null || running.failed()
                 ? Set.of()
-                : running.membership().reach(newcomers);
+                : running.membership().reach(joiningMembers);
     }
 
     @Override
@@ -369,13 +369,13 @@ public final class RaftReplication implements Replication {
     @Override
     public synchronized void restart(Runnable meanwhile) throws IOException {
         RaftMember running = member;
-        Replica driven = replica;
-        if (closed || running == null || driven == null) {
+        Replica currentReplica = replica;
+        if (closed || running == null || currentReplica == null) {
             throw new IOException("cannot restart the Raft node: it is not running");
         }
         running.close();
         meanwhile.run();
-        member = begin(driven);
+        member = begin(currentReplica);
     }
 
     @Override

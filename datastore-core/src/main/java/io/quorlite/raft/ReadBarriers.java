@@ -65,12 +65,12 @@ final class ReadBarriers {
      * Handles another member's ReadIndex request, which consists of an 8-byte term. Runs on the event loop and does not
      * block.
      */
-    void answer(byte[] question, PeerReply reply) {
-        if (question.length != Long.BYTES) {
-            reply.fail("malformed ReadIndex request of " + question.length + " bytes");
+    void handleReadIndexRequest(byte[] request, PeerReply reply) {
+        if (request.length != Long.BYTES) {
+            reply.fail("malformed ReadIndex request of " + request.length + " bytes");
             return;
         }
-        long term = ByteBuffer.wrap(question).getLong();
+        long term = ByteBuffer.wrap(request).getLong();
         Leadership.View view = leadership.view();
         if (!view.leading() || view.term() != term) {
             reply.send(
@@ -98,9 +98,9 @@ final class ReadBarriers {
         if (view.leaderId() == 0 || transport == null) {
             return failed(Kind.NO_LEADER, "no leader is known");
         }
-        byte[] question = ByteBuffer.allocate(Long.BYTES).putLong(view.term()).array();
+        byte[] request = ByteBuffer.allocate(Long.BYTES).putLong(view.term()).array();
         return transport
-                .call(view.leaderId(), PeerKinds.BARRIER, question, timeout)
+                .call(view.leaderId(), PeerKinds.BARRIER, request, timeout)
                 .handle(ReadBarriers::index)
                 .thenCompose(index -> index);
     }
@@ -109,10 +109,10 @@ final class ReadBarriers {
         if (error != null) {
             return CompletableFuture.failedFuture(PeerResponse.reason(error));
         }
-        PeerResponse answer = PeerResponse.decode(reply);
-        return answer.outcome() == PeerResponse.Outcome.DONE
-                ? CompletableFuture.completedFuture(answer.longValue())
-                : CompletableFuture.failedFuture(answer.reason());
+        PeerResponse response = PeerResponse.decode(reply);
+        return response.outcome() == PeerResponse.Outcome.DONE
+                ? CompletableFuture.completedFuture(response.longValue())
+                : CompletableFuture.failedFuture(response.reason());
     }
 
     private CompletableFuture<Long> leaderRound() {

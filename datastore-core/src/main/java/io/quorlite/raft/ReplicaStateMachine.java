@@ -209,9 +209,9 @@ final class ReplicaStateMachine implements StateMachine {
     @Override
     public void onLeaderStop(Status status) {
         guarded(() -> {
-            boolean led = leadership.view().ready();
+            boolean wasLeader = leadership.view().ready();
             leadership.leaderless();
-            if (led) {
+            if (wasLeader) {
                 replica.leadershipLost();
             }
             replica.leaderChanged(0, leadership.view().term());

@@ -57,28 +57,28 @@ final class RequestCoalescer<T> {
      */
     private void runNext() {
         while (true) {
-            CompletableFuture<T> asked;
+            CompletableFuture<T> waiting;
             synchronized (this) {
-                asked = next;
+                waiting = next;
                 next = null;
                 inFlight = null;
-                if (asked == null) {
+                if (waiting == null) {
                     running = false;
                     return;
                 }
             }
-            CompletableFuture<T> answer = start();
+            CompletableFuture<T> result = start();
             synchronized (this) {
-                inFlight = answer;
+                inFlight = result;
             }
-            if (!answer.isDone()) {
-                answer.whenComplete((value, error) -> {
-                    finish(asked, value, error);
+            if (!result.isDone()) {
+                result.whenComplete((value, error) -> {
+                    finish(waiting, value, error);
                     runNext();
                 });
                 return;
             }
-            answer.whenComplete((value, error) -> finish(asked, value, error));
+            result.whenComplete((value, error) -> finish(waiting, value, error));
         }
     }
 
@@ -90,11 +90,11 @@ final class RequestCoalescer<T> {
         }
     }
 
-    private static <T> void finish(CompletableFuture<T> asked, T value, @Nullable Throwable error) {
+    private static <T> void finish(CompletableFuture<T> waiting, T value, @Nullable Throwable error) {
         if (error == null) {
-            asked.complete(value);
+            waiting.complete(value);
         } else {
-            asked.completeExceptionally(error);
+            waiting.completeExceptionally(error);
         }
     }
 }

@@ -148,7 +148,7 @@ final class SnapshotDownload {
             if (Files.size(staged.file()) != opened.length() || SnapshotSender.crcOf(staged.file()) != opened.crc()) {
                 throw new IOException("the downloaded snapshot has the wrong size or checksum");
             }
-            context.transport().send(source, SnapshotMessages.DONE, SnapshotMessages.longRequest(opened.copyId()));
+            context.transport().send(source, SnapshotMessages.DONE, SnapshotMessages.longRequest(opened.snapshotId()));
             LOG.info(
                     "downloaded a snapshot from member {}: {} bytes, of which {} were reused from an earlier download",
                     MemberIds.text(source),
@@ -162,15 +162,15 @@ final class SnapshotDownload {
     private SnapshotMessages.Opened open() throws AbortedException, InterruptedException {
         byte[] request = SnapshotMessages.longRequest(minIndex);
         while (true) {
-            PeerResponse answer = request(SnapshotMessages.OPEN, request);
-            if (answer != null && answer.outcome() == PeerResponse.Outcome.DONE) {
+            PeerResponse response = request(SnapshotMessages.OPEN, request);
+            if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
                 progressNanos = System.nanoTime(); // the sender creating the snapshot counts as progress
-                if (answer.value().length > 0) {
-                    return SnapshotMessages.Opened.decode(answer.value());
+                if (response.value().length > 0) {
+                    return SnapshotMessages.Opened.decode(response.value());
                 }
-            } else if (answer != null) {
+            } else if (response != null) {
                 pause(FAILURE_PAUSE_MILLIS);
-                throw new AbortedException(String.valueOf(answer.reason().getMessage()));
+                throw new AbortedException(String.valueOf(response.reason().getMessage()));
             }
             pause(PAUSE_MILLIS);
         }
@@ -178,13 +178,13 @@ final class SnapshotDownload {
 
     /** Downloads and syncs the whole snapshot. Returns false if the sender has deleted it. */
     private boolean receive(SnapshotMessages.Opened opened) throws AbortedException, IOException, InterruptedException {
-        long offset = context.staged().begin(source, opened.copyId());
+        long offset = context.staged().begin(source, opened.snapshotId());
         context.staged().requireFreeSpace(opened.length());
         context.staged().publishLength(opened.length());
         try (FileChannel channel = context.staged().open()) {
             while (offset < opened.length()) {
                 long end = Math.min(opened.length(), offset + SnapshotMessages.HASHED_BYTES_MAX);
-                if (!receive(channel, opened.copyId(), offset, end)) {
+                if (!receive(channel, opened.snapshotId(), offset, end)) {
                     return false;
                 }
                 offset = end;
@@ -194,17 +194,17 @@ final class SnapshotDownload {
         return true;
     }
 
-    private boolean receive(FileChannel channel, long copyId, long offset, long end)
+    private boolean receive(FileChannel channel, long snapshotId, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
-        BitSet here = offset < channel.size() ? compare(channel, copyId, offset, end) : new BitSet();
+        BitSet presentBlocks = offset < channel.size() ? compare(channel, snapshotId, offset, end) : new BitSet();
         long at = offset;
         while (at < end) {
             int block = (int) ((at - offset) / BlockHashes.BLOCK_BYTES);
-            int next = here.get(block) ? here.nextClearBit(block) : here.nextSetBit(block);
+            int next = presentBlocks.get(block) ? presentBlocks.nextClearBit(block) : presentBlocks.nextSetBit(block);
             long until = next < 0 ? end : Math.min(end, offset + (long) next * BlockHashes.BLOCK_BYTES);
-            if (!here.get(block)) {
+            if (!presentBlocks.get(block)) {
                 until = Math.min(until, at + SnapshotMessages.CHUNK_BYTES_MAX);
-                if (!fetch(channel, copyId, at, (int) (until - at))) {
+                if (!fetch(channel, snapshotId, at, (int) (until - at))) {
                     return false;
                 }
             }
@@ -218,16 +218,16 @@ final class SnapshotDownload {
      * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender cannot
      * provide hashes.
      */
-    private BitSet compare(FileChannel channel, long copyId, long offset, long end)
+    private BitSet compare(FileChannel channel, long snapshotId, long offset, long end)
             throws AbortedException, IOException, InterruptedException {
         while (hashesSupported) {
-            PeerResponse answer = request(
-                    SnapshotMessages.HASHES, SnapshotMessages.rangeRequest(copyId, offset, (int) (end - offset)));
-            if (answer != null && answer.outcome() == PeerResponse.Outcome.DONE) {
+            PeerResponse response = request(
+                    SnapshotMessages.HASHES, SnapshotMessages.rangeRequest(snapshotId, offset, (int) (end - offset)));
+            if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
                 progressNanos = System.nanoTime();
-                return SnapshotStagingFile.matchingBlocks(channel, offset, end, answer.value());
+                return SnapshotStagingFile.matchingBlocks(channel, offset, end, response.value());
             }
-            if (answer != null) {
+            if (response != null) {
                 break; // the snapshot is gone, which the next read will report
             }
             if (hashesSupported) {
@@ -237,17 +237,17 @@ final class SnapshotDownload {
         return new BitSet();
     }
 
-    private boolean fetch(FileChannel channel, long copyId, long offset, int length)
+    private boolean fetch(FileChannel channel, long snapshotId, long offset, int length)
             throws AbortedException, IOException, InterruptedException {
-        byte[] request = SnapshotMessages.rangeRequest(copyId, offset, length);
+        byte[] request = SnapshotMessages.rangeRequest(snapshotId, offset, length);
         while (true) {
-            PeerResponse answer = request(SnapshotMessages.READ, request);
-            if (answer != null && answer.outcome() == PeerResponse.Outcome.REFUSED) {
+            PeerResponse response = request(SnapshotMessages.READ, request);
+            if (response != null && response.outcome() == PeerResponse.Outcome.REFUSED) {
                 return false;
             }
-            ByteBuffer chunk = answer == null || answer.outcome() != PeerResponse.Outcome.DONE
+            ByteBuffer chunk = response == null || response.outcome() != PeerResponse.Outcome.DONE
                     ? null
-                    : SnapshotMessages.checkedChunk(answer.value());
+                    : SnapshotMessages.checkedChunk(response.value());
             if (chunk != null && chunk.remaining() == length) {
                 SnapshotStagingFile.write(channel, chunk, offset);
                 receivedBytes += length;

@@ -42,10 +42,10 @@ final class SnapshotMessages {
      *     it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Opened(long copyId, long length, int crc, long appliedIndex, byte[] members) {
+    record Opened(long snapshotId, long length, int crc, long appliedIndex, byte[] members) {
         byte[] encode() {
             return ByteBuffer.allocate(OPENED_BYTES + Long.BYTES + members.length)
-                    .putLong(copyId)
+                    .putLong(snapshotId)
                     .putLong(length)
                     .putInt(crc)
                     .putLong(appliedIndex)
@@ -55,20 +55,20 @@ final class SnapshotMessages {
 
         static Opened decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            long copyId = in.getLong();
+            long snapshotId = in.getLong();
             long length = in.getLong();
             int crc = in.getInt();
             long appliedIndex = in.hasRemaining() ? in.getLong() : 0;
             byte[] members = new byte[in.remaining()];
             in.get(members);
-            return new Opened(copyId, length, crc, appliedIndex, members);
+            return new Opened(snapshotId, length, crc, appliedIndex, members);
         }
     }
 
     /** Encodes a READ or HASHES request for a range of a snapshot. */
-    static byte[] rangeRequest(long copyId, long offset, int length) {
+    static byte[] rangeRequest(long snapshotId, long offset, int length) {
         return ByteBuffer.allocate(20)
-                .putLong(copyId)
+                .putLong(snapshotId)
                 .putLong(offset)
                 .putInt(length)
                 .array();

@@ -32,9 +32,9 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     /**
      * A pending request to install a snapshot, from a leader or from this member itself.
      *
-     * @param ownCounts whether no download is needed if the local database has already applied {@code index}
+     * @param localDatabaseSuffices whether no download is needed if the local database has already applied {@code index}
      */
-    private record PendingRequest(SnapshotUri offered, long index, boolean ownCounts, PendingInstall turn) {}
+    private record PendingRequest(SnapshotUri offered, long index, boolean localDatabaseSuffices, PendingInstall pendingInstall) {}
 
     private final Replica replica;
     private final SnapshotDownload.Context context;
@@ -61,16 +61,16 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
     }
 
     @Override
-    public void requested(InstallSnapshotRequest request, PendingInstall turn) {
+    public void requested(InstallSnapshotRequest request, PendingInstall pendingInstall) {
         SnapshotUri offered;
         try {
             offered = SnapshotUri.parse(request.getUri());
         } catch (IllegalArgumentException e) {
             failures.log("received a malformed InstallSnapshot request", e);
-            turn.requestRetry();
+            pendingInstall.requestRetry();
             return;
         }
-        await(new PendingRequest(offered, request.getMeta().getLastIncludedIndex(), true, turn));
+        await(new PendingRequest(offered, request.getMeta().getLastIncludedIndex(), true, pendingInstall));
     }
 
     /**
@@ -78,9 +78,9 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
      * regardless of the local applied index.
      */
     CompletableFuture<Void> fetch(SnapshotUri offered, long leastIndex, Installation installation) {
-        LocalInstall turn = new LocalInstall(installation);
-        await(new PendingRequest(offered, leastIndex, false, turn));
-        return turn.done;
+        LocalInstall pendingInstall = new LocalInstall(installation);
+        await(new PendingRequest(offered, leastIndex, false, pendingInstall));
+        return pendingInstall.done;
     }
 
     private void await(PendingRequest next) {
@@ -93,13 +93,13 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             }
         }
         if (replaced != null) {
-            replaced.turn().requestRetry(); // the new install request supersedes the one that was waiting
+            replaced.pendingInstall().requestRetry(); // the new install request supersedes the one that was waiting
         }
         proceed();
     }
 
     private void proceed() {
-        PendingInstall turn;
+        PendingInstall pendingInstall;
         synchronized (this) {
             usedNanos = System.nanoTime();
             PendingRequest next = waiting;
@@ -116,30 +116,30 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
             }
             waiting = null;
             installing = true;
-            turn = next.turn();
+            pendingInstall = next.pendingInstall();
         }
-        turn.install(this::installed);
+        pendingInstall.install(this::installed);
     }
 
     private boolean isSatisfied(PendingRequest next) {
-        return (next.ownCounts() && replica.appliedIndex() >= next.index())
+        return (next.localDatabaseSuffices() && replica.appliedIndex() >= next.index())
                 || (ready != null && ready.appliedIndex() >= next.index());
     }
 
     private void ended(@Nullable Received received) {
-        PendingRequest asked = null;
+        PendingRequest toRetry = null;
         synchronized (this) {
             download = null;
             ready = received;
-            if (received == null || (waiting != null && waiting.ownCounts() && received.exact())) {
+            if (received == null || (waiting != null && waiting.localDatabaseSuffices() && received.exact())) {
                 // Make the leader resend its InstallSnapshot request, which may be stale: the leader may have compacted
                 // its log past the downloaded snapshot meanwhile.
-                asked = waiting;
+                toRetry = waiting;
                 waiting = null;
             }
         }
-        if (asked != null) {
-            asked.turn().requestRetry();
+        if (toRetry != null) {
+            toRetry.pendingInstall().requestRetry();
         }
         proceed();
     }
@@ -194,21 +194,21 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
         }
 
         @Override
-        public void install(Runnable over) {
-            Thread thread = new Thread(() -> run(over), "raft-fetched-database");
+        public void install(Runnable finished) {
+            Thread thread = new Thread(() -> run(finished), "raft-fetched-database");
             thread.setDaemon(true);
             thread.start();
         }
 
-        private void run(Runnable over) {
+        private void run(Runnable finished) {
             Path copy = context.staged().file();
             try {
                 installation.install(copy);
-                over.run();
+                finished.run();
                 done.complete(null);
             } catch (IOException | RuntimeException e) {
                 discard(copy);
-                over.run();
+                finished.run();
                 done.completeExceptionally(e);
             }
         }

@@ -101,31 +101,31 @@ final class SnapshotSender {
             reply.send(PeerResponse.failed(new ReplicationException(Kind.OVERLOADED, failure)));
             return;
         }
-        Snapshot copy = suitableSnapshot(leastIndex);
-        releaseOtherSnapshots(from, copy);
-        copy.users.add(from);
-        copy.usedNanos = System.nanoTime();
-        reply.send(PeerResponse.done(copy.ready ? copy.opened() : new byte[0]));
+        Snapshot snapshot = suitableSnapshot(leastIndex);
+        releaseOtherSnapshots(from, snapshot);
+        snapshot.users.add(from);
+        snapshot.usedNanos = System.nanoTime();
+        reply.send(PeerResponse.done(snapshot.ready ? snapshot.opened() : new byte[0]));
     }
 
     /**
      * Unregisters {@code member} as a reader of all snapshots except {@code copy}, and deletes those that become
      * unused. A member downloads one snapshot at a time.
      */
-    private void releaseOtherSnapshots(long member, Snapshot copy) {
+    private void releaseOtherSnapshots(long member, Snapshot snapshot) {
         for (Snapshot other : List.copyOf(snapshots.values())) {
-            if (other != copy && other.users.remove(member) && other.users.isEmpty() && other.ready) {
+            if (other != snapshot && other.users.remove(member) && other.users.isEmpty() && other.ready) {
                 delete(other);
             }
         }
     }
 
     private Snapshot suitableSnapshot(long leastIndex) {
-        for (Snapshot copy : snapshots.values()) {
+        for (Snapshot snapshot : snapshots.values()) {
             // A snapshot that is still being created will reach the requested index, because the database is never
             // behind the index that an InstallSnapshot request names.
-            if (!copy.ready || copy.appliedIndex >= leastIndex) {
-                return copy;
+            if (!snapshot.ready || snapshot.appliedIndex >= leastIndex) {
+                return snapshot;
             }
         }
         Snapshot made = new Snapshot(nextId, staging.resolve("copy-" + Long.toHexString(nextId)));
@@ -135,29 +135,29 @@ final class SnapshotSender {
         return made;
     }
 
-    private void make(Snapshot copy) {
+    private void make(Snapshot snapshot) {
         try {
-            DatabaseCopy info = replica.copyTo(copy.file);
-            long length = Files.size(copy.file);
-            int crc = crcOf(copy.file);
+            DatabaseCopy info = replica.copyTo(snapshot.file);
+            long length = Files.size(snapshot.file);
+            int crc = crcOf(snapshot.file);
             // The member list is at least as new as the snapshot, because entries are applied to it before the
             // database.
             byte[] members = registry.encoded();
             owner.execute(() -> {
                 lastFailure = null;
-                copy.members = members;
-                copy.appliedIndex = info.appliedIndex();
-                copy.length = length;
-                copy.crc = crc;
-                copy.usedNanos = System.nanoTime();
-                copy.ready = true;
+                snapshot.members = members;
+                snapshot.appliedIndex = info.appliedIndex();
+                snapshot.length = length;
+                snapshot.crc = crc;
+                snapshot.usedNanos = System.nanoTime();
+                snapshot.ready = true;
             });
         } catch (IOException | RuntimeException e) {
             failures.log("cannot create a snapshot of the database", e);
             owner.execute(() -> {
                 lastFailure = "cannot create a snapshot of the database: " + e.getMessage();
                 failedNanos = System.nanoTime();
-                delete(copy);
+                delete(snapshot);
             });
         }
     }
@@ -174,13 +174,13 @@ final class SnapshotSender {
     }
 
     private void read(long from, byte[] request, PeerReply reply) {
-        answer(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, (channel, offset, end) -> {
+        respondWithRange(from, request, reply, SnapshotMessages.CHUNK_BYTES_MAX, (channel, offset, end) -> {
             return SnapshotMessages.chunk(BlockHashes.read(channel, offset, (int) (end - offset)));
         });
     }
 
     private void hashes(long from, byte[] request, PeerReply reply) {
-        answer(from, request, reply, SnapshotMessages.HASHED_BYTES_MAX, BlockHashes::of);
+        respondWithRange(from, request, reply, SnapshotMessages.HASHED_BYTES_MAX, BlockHashes::of);
     }
 
     /** Computes the response for a byte range of a snapshot. */
@@ -188,37 +188,37 @@ final class SnapshotSender {
         byte[] read(FileChannel channel, long offset, long end) throws IOException;
     }
 
-    private void answer(long from, byte[] request, PeerReply reply, int bytesMax, RangeReader part) {
+    private void respondWithRange(long from, byte[] request, PeerReply reply, int bytesMax, RangeReader part) {
         if (request.length != 20) {
             reply.fail("malformed request to read a snapshot");
             return;
         }
         ByteBuffer in = ByteBuffer.wrap(request);
-        long copyId = in.getLong();
+        long snapshotId = in.getLong();
         long offset = in.getLong();
         int wanted = Math.min(in.getInt(), bytesMax);
-        Snapshot copy = snapshots.get(copyId);
-        if (copy == null || !copy.ready || offset < 0 || offset >= copy.length || wanted < 1) {
+        Snapshot snapshot = snapshots.get(snapshotId);
+        if (snapshot == null || !snapshot.ready || offset < 0 || offset >= snapshot.length || wanted < 1) {
             reply.send(PeerResponse.failed(new ReplicationException(
-                    Kind.NOT_LEADER, "snapshot " + copyId + " is unavailable or has no data at offset " + offset)));
+                    Kind.NOT_LEADER, "snapshot " + snapshotId + " is unavailable or has no data at offset " + offset)));
             return;
         }
-        copy.users.add(from);
-        copy.usedNanos = System.nanoTime();
-        try (FileChannel channel = FileChannel.open(copy.file, StandardOpenOption.READ)) {
-            reply.send(PeerResponse.done(part.read(channel, offset, Math.min(copy.length, offset + wanted))));
+        snapshot.users.add(from);
+        snapshot.usedNanos = System.nanoTime();
+        try (FileChannel channel = FileChannel.open(snapshot.file, StandardOpenOption.READ)) {
+            reply.send(PeerResponse.done(part.read(channel, offset, Math.min(snapshot.length, offset + wanted))));
         } catch (IOException e) {
-            failures.log("cannot read " + copy.file, e);
-            delete(copy);
+            failures.log("cannot read " + snapshot.file, e);
+            delete(snapshot);
             reply.fail("cannot read the snapshot file");
         }
     }
 
     private void done(long from, byte[] request, PeerReply reply) {
         if (request.length == Long.BYTES) {
-            Snapshot copy = snapshots.get(ByteBuffer.wrap(request).getLong());
-            if (copy != null && copy.users.remove(from) && copy.users.isEmpty()) {
-                delete(copy);
+            Snapshot snapshot = snapshots.get(ByteBuffer.wrap(request).getLong());
+            if (snapshot != null && snapshot.users.remove(from) && snapshot.users.isEmpty()) {
+                delete(snapshot);
             }
         }
         reply.send(PeerResponse.done(new byte[0]));
@@ -227,24 +227,24 @@ final class SnapshotSender {
     private void deleteUnused() {
         long now = System.nanoTime();
         for (Iterator<Snapshot> all = snapshots.values().iterator(); all.hasNext(); ) {
-            Snapshot copy = all.next();
-            if (copy.ready && now - copy.usedNanos > UNUSED_NANOS_MAX) {
+            Snapshot snapshot = all.next();
+            if (snapshot.ready && now - snapshot.usedNanos > UNUSED_NANOS_MAX) {
                 all.remove();
-                deleteFile(copy);
+                deleteFile(snapshot);
             }
         }
     }
 
-    private void delete(Snapshot copy) {
-        snapshots.remove(copy.id);
-        deleteFile(copy);
+    private void delete(Snapshot snapshot) {
+        snapshots.remove(snapshot.id);
+        deleteFile(snapshot);
     }
 
-    private void deleteFile(Snapshot copy) {
+    private void deleteFile(Snapshot snapshot) {
         try {
-            Files.deleteIfExists(copy.file);
+            Files.deleteIfExists(snapshot.file);
         } catch (IOException e) {
-            failures.log("cannot delete " + copy.file, e);
+            failures.log("cannot delete " + snapshot.file, e);
         }
     }
 }

@@ -29,7 +29,7 @@ class SnapshotStagingFile {
     private final Path staging;
     private final Path file;
     private long source;
-    private long copyId;
+    private long snapshotId;
     private long fetched; // the length of the prefix that matches the current snapshot
 
     SnapshotStagingFile(Path staging) {
@@ -42,10 +42,10 @@ class SnapshotStagingFile {
     }
 
     /** Starts or resumes the download of a snapshot. Returns the number of bytes already downloaded. */
-    long begin(long source, long copyId) {
-        if (this.source != source || this.copyId != copyId) {
+    long begin(long source, long snapshotId) {
+        if (this.source != source || this.snapshotId != snapshotId) {
             this.source = source;
-            this.copyId = copyId;
+            this.snapshotId = snapshotId;
             fetched = 0;
         }
         return fetched;
@@ -82,9 +82,9 @@ class SnapshotStagingFile {
      *     needs
      */
     void requireFreeSpace(long length) throws IOException {
-        long here = Files.exists(file) ? Files.size(file) : 0;
+        long existingBytes = Files.exists(file) ? Files.size(file) : 0;
         long free = freeBytes(staging);
-        if (free < length - here + length / FREE_SHARE) {
+        if (free < length - existingBytes + length / FREE_SHARE) {
             throw new IOException(
                     "not enough disk space for a snapshot of " + length + " bytes: " + free + " bytes are free");
         }

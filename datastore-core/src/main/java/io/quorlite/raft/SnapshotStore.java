@@ -35,7 +35,7 @@ final class SnapshotStore implements SnapshotStorage {
     private final Path file;
     private final long memberId;
     private final MemberRegistry registry;
-    private final Downloads copies;
+    private final Downloads downloads;
     private final FatalFailures failures;
     private volatile @Nullable SnapshotMeta latest;
 
@@ -44,13 +44,13 @@ final class SnapshotStore implements SnapshotStorage {
             @Nullable SnapshotMeta latest,
             long memberId,
             MemberRegistry registry,
-            Downloads copies,
+            Downloads downloads,
             FatalFailures failures) {
         this.file = file;
         this.latest = latest;
         this.memberId = memberId;
         this.registry = registry;
-        this.copies = copies;
+        this.downloads = downloads;
         this.failures = failures;
     }
 
@@ -117,7 +117,7 @@ final class SnapshotStore implements SnapshotStorage {
         try {
             SnapshotUri offered = SnapshotUri.parse(uri);
             SnapshotMeta meta = SnapshotMeta.parseFrom(offered.record());
-            Received copy = copies.received(meta.getLastIncludedIndex());
+            Received copy = downloads.received(meta.getLastIncludedIndex());
             if (copy != null && copy.members().length > 0) {
                 // the log entries that changed the member list up to the snapshot's index will not be replayed
                 registry.merge(copy.members());

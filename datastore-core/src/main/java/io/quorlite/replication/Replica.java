@@ -92,7 +92,7 @@ public interface Replica {
      * Handles a request that a member sent to this leader with {@code Replication.askLeader}. May be called on any
      * thread; must not block.
      */
-    CompletableFuture<byte[]> answer(byte[] question);
+    CompletableFuture<byte[]> answer(byte[] request);
 
     /** Reports a fatal error: the member must stop serving and halt. May be called on any thread. */
     void fatal(Throwable cause);

@@ -46,7 +46,7 @@ public interface Replication extends AutoCloseable {
      * Sends a request to the leader's {@link Replica#answer}, which is local if this member is the leader. The request
      * is not replicated and is never retried.
      */
-    CompletableFuture<byte[]> askLeader(byte[] question);
+    CompletableFuture<byte[]> askLeader(byte[] request);
 
     /** Returns this member's current Raft status. */
     ReplicationStatus status();
@@ -100,8 +100,8 @@ public interface Replication extends AutoCloseable {
      * Keeps trying to connect to the given members, which are not in the Raft group yet, until a later call omits them.
      * Returns the ids of those that are connected and so can be added.
      */
-    default Set<Long> reach(Collection<Member> newcomers) {
-        return newcomers.stream().map(Member::id).collect(Collectors.toSet());
+    default Set<Long> reach(Collection<Member> joiningMembers) {
+        return joiningMembers.stream().map(Member::id).collect(Collectors.toSet());
     }
 
     /** Makes a membership change, one at a time. Completes when the change is committed. */

@@ -31,7 +31,7 @@ public final class RolePlanner {
     /** The maximum number of voters, which is not exceeded even during a replacement. */
     public static final int VOTERS_MAX = 7;
 
-    private static final Comparator<RoleMember> LIGHTEST_FIRST =
+    private static final Comparator<RoleMember> LOWEST_WEIGHT_FIRST =
             Comparator.comparingInt(RoleMember::weight).thenComparingLong(RoleMember::id);
 
     private final RoleTargets targets;
@@ -81,7 +81,7 @@ public final class RolePlanner {
         }
         return members.stream()
                 .filter(m -> isVoter(m) && !m.leader() && isHealthy(m) && mayVote(m))
-                .sorted(LIGHTEST_FIRST)
+                .sorted(LOWEST_WEIGHT_FIRST)
                 .mapToLong(RoleMember::id)
                 .findFirst();
     }
@@ -145,14 +145,14 @@ public final class RolePlanner {
     }
 
     private @Nullable RoleChange promotePinned() {
-        RoleMember wished = candidates.stream()
+        RoleMember pinned = candidates.stream()
                 .filter(RolePlanner::isPinned)
-                .min(LIGHTEST_FIRST)
+                .min(LOWEST_WEIGHT_FIRST)
                 .orElse(null);
-        RoleMember dispensable = mostDispensable(wished);
-        return wished == null || dispensable == null
+        RoleMember dispensable = mostDispensable(pinned);
+        return pinned == null || dispensable == null
                 ? null
-                : promote(wished, dispensable, "an operator pinned it to the voter role");
+                : promote(pinned, dispensable, "an operator pinned it to the voter role");
     }
 
     /**
@@ -174,16 +174,16 @@ public final class RolePlanner {
      * Returns the promotion of {@code candidate}. If there are already {@link #VOTERS_MAX} voters, returns the demotion
      * of {@code successorOf} instead, or null if that is null.
      *
-     * @param successorOf the voter that the candidate is to replace
+     * @param replacedVoter the voter that the candidate is to replace
      */
-    private @Nullable RoleChange promote(RoleMember candidate, @Nullable RoleMember successorOf, String reason) {
+    private @Nullable RoleChange promote(RoleMember candidate, @Nullable RoleMember replacedVoter, String reason) {
         if (voters.size() < VOTERS_MAX) {
             return new RoleChange(candidate.id(), Role.VOTER, reason);
         }
-        return successorOf == null
+        return replacedVoter == null
                 ? null
                 : demote(
-                        successorOf,
+                        replacedVoter,
                         "the cluster has the maximum of " + VOTERS_MAX + " voters, and another node is to be promoted");
     }
 
@@ -197,7 +197,7 @@ public final class RolePlanner {
                 .min(Comparator.comparing((RoleMember m) -> !isPinned(m))
                         .thenComparingInt(this::voterCount)
                         .thenComparing(RoleMember::role) // a standby before a spare
-                        .thenComparing(LIGHTEST_FIRST))
+                        .thenComparing(LOWEST_WEIGHT_FIRST))
                 .orElse(null);
     }
 
@@ -208,10 +208,10 @@ public final class RolePlanner {
      *     cluster already has {@link #VOTERS_MAX} voters
      */
     private @Nullable RoleMember mostDispensable(@Nullable RoleMember promoted) {
-        RoleMember beside = voters.size() < VOTERS_MAX ? promoted : null;
+        RoleMember extraVoter = voters.size() < VOTERS_MAX ? promoted : null;
         return fitVoters.stream()
-                .filter(m -> !isPinned(m) && isDemotable(m, beside))
-                .max(Comparator.comparingInt(this::voterCount).thenComparing(LIGHTEST_FIRST))
+                .filter(m -> !isPinned(m) && isDemotable(m, extraVoter))
+                .max(Comparator.comparingInt(this::voterCount).thenComparing(LOWEST_WEIGHT_FIRST))
                 .orElse(null);
     }
 
@@ -271,7 +271,7 @@ public final class RolePlanner {
         return members.stream()
                 .filter(m -> m.role() == Role.SPARE && isHealthy(m) && isStandbyEligible(m))
                 .min(Comparator.comparingInt((RoleMember m) -> byDomain.getOrDefault(m.failureDomain(), 0))
-                        .thenComparing(LIGHTEST_FIRST))
+                        .thenComparing(LOWEST_WEIGHT_FIRST))
                 .map(m -> new RoleChange(
                         m.id(),
                         Role.STANDBY,
@@ -287,7 +287,7 @@ public final class RolePlanner {
                 .filter(m -> !fit.contains(m) || fit.size() > targets.standbys())
                 .max(Comparator.comparing((RoleMember m) -> !fit.contains(m))
                         .thenComparing(m -> byDomain.getOrDefault(m.failureDomain(), 0))
-                        .thenComparing(LIGHTEST_FIRST))
+                        .thenComparing(LOWEST_WEIGHT_FIRST))
                 .map(m -> new RoleChange(
                         m.id(), Role.SPARE, "the target of " + targets.standbys() + " standbys is met without it"))
                 .orElse(null);

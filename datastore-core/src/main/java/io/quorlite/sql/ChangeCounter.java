@@ -29,9 +29,9 @@ final class ChangeCounter {
      * Returns whether a commit group may change the schema, judging by each statement's first keyword. There are no
      * false negatives.
      */
-    static boolean mayChangeSchema(CommitGroup round) {
+    static boolean mayChangeSchema(CommitGroup group) {
         String before = "";
-        for (SqlTransaction transaction : round.transactions()) {
+        for (SqlTransaction transaction : group.transactions()) {
             for (SqlStatement statement : transaction.statements()) {
                 String text = statement.text();
                 if (!text.equals(before) && !leavesSchemaUnchanged(text)) {

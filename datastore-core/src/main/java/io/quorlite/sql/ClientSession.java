@@ -35,9 +35,9 @@ final class ClientSession implements Session {
      * The transaction settings of the query that tests whether a session is still valid. A stale read, so that the
      * session counts as valid even while there is no leader.
      */
-    private static final Transaction ANY_STATE = new Transaction(false, true, ReadLevel.STALE);
+    private static final Transaction VALIDITY_CHECK = new Transaction(false, true, ReadLevel.STALE);
 
-    private static final int CANCEL_AGAIN_MILLIS = 10;
+    private static final int CANCEL_RETRY_MILLIS = 10;
 
     private final SqlSession session;
     private final ReadBarrier barrier;
@@ -57,13 +57,13 @@ final class ClientSession implements Session {
             Function<ReadBarrier, SqlSession> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
-            OpenSessions all) {
+            OpenSessions openSessions) {
         this.barrier = barrier;
-        this.all = all;
+        this.all = openSessions;
         this.session = sessions.apply(this::awaitLevel);
         this.timeout = new StatementTimeout(timer, session::cancel);
         this.cursors = new OpenCursors(session::read);
-        this.account = all.memory().open();
+        this.account = openSessions.memory().open();
         session.setAccount(account);
     }
 
@@ -73,17 +73,17 @@ final class ClientSession implements Session {
      * @param sessions creates the underlying {@link SqlSession}, given the read barrier that it should use
      * @param barrier blocks a linearizable read until this member has applied the leader's commit index
      * @param timer schedules statement timeouts and idle checks
-     * @param all the registry that holds the session until it is closed
+     * @param openSessions the registry that holds the session until it is closed
      */
     static ClientSession open(
             Function<ReadBarrier, SqlSession> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
-            OpenSessions all)
+            OpenSessions openSessions)
             throws SessionException {
-        ClientSession opened = new ClientSession(sessions, barrier, timer, all);
+        ClientSession opened = new ClientSession(sessions, barrier, timer, openSessions);
         try {
-            all.add(opened, timer);
+            openSessions.add(opened, timer);
         } catch (SqlFailure closed) {
             throw exception(closed);
         }
@@ -267,7 +267,7 @@ final class ClientSession implements Session {
 
     private Results run(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
         if (texts.size() == 1 && request.parameters().size() == 1) {
-            return new Results(List.of(one(texts.get(0), request.parameters().get(0), request.pageRows())));
+            return new Results(List.of(executeOne(texts.get(0), request.parameters().get(0), request.pageRows())));
         }
         List<Result> results = new ArrayList<>();
         for (@Nullable Object[] values : request.parameters()) {
@@ -279,7 +279,7 @@ final class ClientSession implements Session {
                 if (end > values.length) {
                     throw parameters(end, values.length);
                 }
-                results.add(one(text, Arrays.copyOfRange(values, used, end), request.pageRows()));
+                results.add(executeOne(text, Arrays.copyOfRange(values, used, end), request.pageRows()));
                 used = end;
             }
             if (used < values.length) {
@@ -295,18 +295,18 @@ final class ClientSession implements Session {
                 "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
     }
 
-    private Result one(SqlText text, @Nullable Object[] values, int pageRows) throws SqlFailure, SessionException {
+    private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows) throws SqlFailure, SessionException {
         List<SqlValue> parameters = new ArrayList<>(values.length);
         for (Object value : values) {
             parameters.add(SqlValue.of(value));
         }
-        boolean told = session.returnsRowids();
+        boolean returnsRowids = session.returnsRowids();
         SqlResult done = session.execute(text.sql(), List.of(parameters)).get(0);
         SqlRows rows = done.rows();
         return new Result(
                 rows == null ? null : new Rows(rows.columns(), cursors.open(rows, pageRows, session.inTransaction())),
                 done.changes(),
-                told && text.inserts() && done.changes() > 0 ? done.lastRowid() : null);
+                returnsRowids && text.inserts() && done.changes() > 0 ? done.lastRowid() : null);
     }
 
     @Override
@@ -399,7 +399,7 @@ final class ClientSession implements Session {
             return !closed && !ended;
         }
         try {
-            execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, ANY_STATE));
+            execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, VALIDITY_CHECK));
             return true;
         } catch (SessionException e) {
             return false;
@@ -470,10 +470,10 @@ final class ClientSession implements Session {
     /** Cancels another thread's running call, if any, then rolls back the transaction and closes the cursors. */
     private void cancelAndAbort(String reason) {
         boolean interrupted = false;
-        for (boolean alone = calls.tryLock(); !alone; ) {
+        for (boolean locked = calls.tryLock(); !locked; ) {
             session.cancel();
             try {
-                alone = calls.tryLock(CANCEL_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                locked = calls.tryLock(CANCEL_RETRY_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 interrupted = true;
             }

@@ -49,8 +49,8 @@ final class CommitGroupFile implements AutoCloseable {
 
     void add(Entry given) throws IOException {
         byte[] entry = CommandCodec.encode(
-                List.of(new Proposal(NO_REQUEST, given.round())), (int) Math.min(given.bytes(), BYTES_EXPECTED_MAX));
-        ByteBuffer whole = ByteBuffer.allocate(HEADER_BYTES + entry.length)
+                List.of(new Proposal(NO_REQUEST, given.group())), (int) Math.min(given.bytes(), BYTES_EXPECTED_MAX));
+        ByteBuffer buffer = ByteBuffer.allocate(HEADER_BYTES + entry.length)
                 .putInt(entry.length)
                 .putLong(given.bytes())
                 .putLong(given.index())
@@ -59,8 +59,8 @@ final class CommitGroupFile implements AutoCloseable {
                 .flip();
         FileChannel opened = opened();
         long at = endAt;
-        while (whole.hasRemaining()) {
-            at += opened.write(whole, at);
+        while (buffer.hasRemaining()) {
+            at += opened.write(buffer, at);
         }
         endAt = at;
     }
@@ -87,12 +87,12 @@ final class CommitGroupFile implements AutoCloseable {
         long bytes = header.getLong();
         long index = header.getLong();
         long term = header.getLong();
-        CommitGroup round =
+        CommitGroup group =
                 (CommitGroup) CommandCodec.decode(read(length).array()).get(0).command();
         if (isEmpty()) {
             close();
         }
-        return new Entry(round, bytes, index, term);
+        return new Entry(group, bytes, index, term);
     }
 
     private ByteBuffer read(int length) throws IOException {

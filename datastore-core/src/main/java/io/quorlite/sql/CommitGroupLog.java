@@ -12,8 +12,8 @@ public interface CommitGroupLog {
      *
      * @param term the term in which this member built the group; in an entry of any other term the group must have no
      *     effect
-     * @param lost run once it is certain that the group will never be committed; may run on any thread, even within
+     * @param onLost run once it is certain that the group will never be committed; may run on any thread, even within
      *     this call
      */
-    void propose(CommitGroup round, long term, Runnable lost);
+    void propose(CommitGroup group, long term, Runnable onLost);
 }

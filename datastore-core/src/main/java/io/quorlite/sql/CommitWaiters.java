@@ -13,18 +13,18 @@ final class CommitWaiters {
     private List<ScheduledTransaction> waiting = new ArrayList<>();
     private List<ScheduledTransaction> preempted = new ArrayList<>();
 
-    void add(ScheduledTransaction turn) {
-        waiting.add(turn);
+    void add(ScheduledTransaction transaction) {
+        waiting.add(transaction);
     }
 
     /**
      * Records a transaction that lost the write lock by preemption after its client may have read the commit group's
      * uncommitted changes. {@link #settle} later tells the transaction whether those changes were committed.
      */
-    void addPreempted(ScheduledTransaction turn) {
-        if (turn.seen != ScheduledTransaction.Seen.UNDECIDED) {
-            turn.seen = ScheduledTransaction.Seen.UNDECIDED;
-            preempted.add(turn);
+    void addPreempted(ScheduledTransaction transaction) {
+        if (transaction.seen != ScheduledTransaction.Seen.UNDECIDED) {
+            transaction.seen = ScheduledTransaction.Seen.UNDECIDED;
+            preempted.add(transaction);
         }
     }
 
@@ -32,16 +32,16 @@ final class CommitWaiters {
      * Returns whether {@code turn} is the first transaction waiting for the commit group. There is no timer thread, so
      * that transaction's thread must close and propose the group when it is due.
      */
-    boolean isFirst(ScheduledTransaction turn) {
-        return !waiting.isEmpty() && waiting.get(0) == turn;
+    boolean isFirst(ScheduledTransaction transaction) {
+        return !waiting.isEmpty() && waiting.get(0) == transaction;
     }
 
     /**
      * Removes a transaction whose client has stopped waiting for its commit. Wakes the first remaining transaction,
      * whose thread is now responsible for closing the commit group.
      */
-    void remove(ScheduledTransaction turn) {
-        waiting.remove(turn);
+    void remove(ScheduledTransaction transaction) {
+        waiting.remove(transaction);
         if (!waiting.isEmpty()) {
             waiting.get(0).wakeUp.signal();
         }
@@ -50,16 +50,16 @@ final class CommitWaiters {
     /**
      * Reports the commit group's outcome to the transactions that wait for it or have read its changes.
      *
-     * @param refused the failure, or null if the group was committed
+     * @param failure the failure, or null if the group was committed
      */
-    void settle(@Nullable SqlFailure refused) {
-        for (ScheduledTransaction turn : waiting) {
-            turn.commitFailure = refused;
-            turn.settled = true;
-            turn.wakeUp.signal();
+    void settle(@Nullable SqlFailure failure) {
+        for (ScheduledTransaction transaction : waiting) {
+            transaction.commitFailure = failure;
+            transaction.settled = true;
+            transaction.wakeUp.signal();
         }
-        for (ScheduledTransaction turn : preempted) {
-            turn.seen = refused == null ? ScheduledTransaction.Seen.KEPT : ScheduledTransaction.Seen.LOST;
+        for (ScheduledTransaction transaction : preempted) {
+            transaction.seen = failure == null ? ScheduledTransaction.Seen.KEPT : ScheduledTransaction.Seen.LOST;
         }
         waiting = new ArrayList<>();
         preempted = new ArrayList<>();

@@ -28,11 +28,11 @@ final class DeterministicContext {
         set(timeMillis, numbers, true, timeless);
     }
 
-    private void set(long time, SeededRandom drawn, boolean everywhere, int without) {
+    private void set(long time, SeededRandom random, boolean isReplicated, int clockFreeFunctions) {
         timeMillis = time;
-        numbers = drawn;
-        replicated = everywhere;
-        timeless = without;
+        numbers = random;
+        replicated = isReplicated;
+        timeless = clockFreeFunctions;
     }
 
     void setLimits(StatementLimits connectionLimits) {

@@ -33,9 +33,9 @@ final class DispatchedIndex {
      * Waits until the dispatched log index reaches {@code wanted}, or the {@link System#nanoTime} deadline
      * {@code endNanos} passes.
      *
-     * @param over a condition that ends the wait early; rechecked after each {@link #wake}
+     * @param abort a condition that ends the wait early; rechecked after each {@link #wake}
      */
-    void await(long wanted, BooleanSupplier over, long endNanos) throws InterruptedException {
+    void await(long wanted, BooleanSupplier abort, long endNanos) throws InterruptedException {
         if (index >= wanted) {
             return;
         }
@@ -43,7 +43,7 @@ final class DispatchedIndex {
             waiting++;
             try {
                 for (long left = endNanos - System.nanoTime();
-                        index < wanted && !over.getAsBoolean() && left > 0;
+                        index < wanted && !abort.getAsBoolean() && left > 0;
                         left = endNanos - System.nanoTime()) {
                     TimeUnit.NANOSECONDS.timedWait(this, left);
                 }

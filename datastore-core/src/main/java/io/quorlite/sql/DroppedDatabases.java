@@ -25,17 +25,17 @@ final class DroppedDatabases {
      * @param removal closes the database and deletes its files; must not throw
      */
     void add(long id, Runnable removal) {
-        FutureTask<Void> gone = new FutureTask<>(removal, null) {
+        FutureTask<Void> task = new FutureTask<>(removal, null) {
             @Override
             protected void done() {
                 removals.remove(id, this);
             }
         };
-        removals.put(id, gone);
+        removals.put(id, task);
         try {
-            threads.execute(gone);
+            threads.execute(task);
         } catch (RejectedExecutionException e) {
-            gone.run(); // the executor is saturated
+            task.run(); // the executor is saturated
         }
     }
 
@@ -49,15 +49,15 @@ final class DroppedDatabases {
      * has not started.
      */
     void await(long id) {
-        FutureTask<Void> gone = removals.get(id);
-        if (gone == null) {
+        FutureTask<Void> task = removals.get(id);
+        if (task == null) {
             return;
         }
-        gone.run(); // a no-op if another thread has started it
+        task.run(); // a no-op if another thread has started it
         boolean interrupted = false;
-        while (!gone.isDone()) {
+        while (!task.isDone()) {
             try {
-                gone.get();
+                task.get();
             } catch (ExecutionException e) {
                 throw new IllegalStateException("cannot remove a dropped database", e.getCause());
             } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ final class FileLimit {
      * With at least this many free disk bytes, the database file gets no size limit while a log entry is applied. The
      * periodic check of free space during statements is then enough.
      */
-    private static final long PLENTY_BYTES = 16L << 30;
+    private static final long UNLIMITED_ABOVE_FREE_BYTES = 16L << 30;
 
     /** The number of times that each written page takes disk space: once in the WAL and once in the database file. */
     private static final int COPIES = 2;
@@ -59,7 +59,7 @@ final class FileLimit {
     /** Limits the file's growth to half the free disk space while a log entry is applied, until {@link #lift}. */
     void setForLog() {
         long free = space.freeBytes();
-        if (free < PLENTY_BYTES) {
+        if (free < UNLIMITED_ABOVE_FREE_BYTES) {
             pages(number("PRAGMA page_count") + free / COPIES / pageBytes);
         }
     }
@@ -93,7 +93,7 @@ final class FileLimit {
     /**
      * Returns the error to report for a write that exceeds the SQL storage quota, or null if no quota is configured.
      */
-    @Nullable WriteRejection refusal() {
-        return quota.bytes() == 0 ? null : quota.refusal();
+    @Nullable WriteRejection quotaRejection() {
+        return quota.bytes() == 0 ? null : quota.rejection();
     }
 }

@@ -39,18 +39,18 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     private final Set<String> texts = new HashSet<>(); // distinct SQL strings; the log entry stores each once
     private TransactionRun run;
     private long hash;
-    private SessionState memory;
+    private SessionState sessionState;
     private long bytes;
     private boolean changed;
     private boolean changedSchema;
-    private boolean over;
+    private boolean rolledBack;
     private boolean wroteVirtualTable;
 
-    LeaderTransaction(SqlWriter writer, OpenCommitGroup group, long seed, SessionState memory) throws SQLException {
+    LeaderTransaction(SqlWriter writer, OpenCommitGroup group, long seed, SessionState sessionState) throws SQLException {
         this.writer = writer;
         this.group = group;
         this.seed = seed;
-        this.memory = memory;
+        this.sessionState = sessionState;
         this.run = TransactionRun.begin(writer, group.hash(), seed, group.timeMillis(), recorded);
         this.hash = run.hash();
     }
@@ -61,13 +61,13 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     }
 
     /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next statement. */
-    SessionState memory() {
-        return memory;
+    SessionState sessionState() {
+        return sessionState;
     }
 
     /** Returns whether a constraint with {@code OR ROLLBACK} has rolled back this transaction. */
     boolean isRolledBack() {
-        return over;
+        return rolledBack;
     }
 
     /** Returns whether the transaction has changes to replicate. */
@@ -122,7 +122,7 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     @Override
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
-        if (over) {
+        if (rolledBack) {
             throw SqlFailure.ended(); // its savepoint is gone, so a statement could not be rolled back
         }
         if (traits.role() == Role.ANALYZE_ALL) {
@@ -188,18 +188,18 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         for (String table : writer.tables()) {
             execute(writer.traits("ANALYZE main." + table), List.of(), nowMillis, ordinal);
         }
-        return new SqlResult(null, 0, memory.lastRowid());
+        return new SqlResult(null, 0, sessionState.lastRowid());
     }
 
     private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SQLException, SqlFailure {
-        writer.restoreSessionState(traits.asksSession() ? memory : null);
+        writer.restoreSessionState(traits.readsSessionState() ? sessionState : null);
         writer.context().setForQuery(nowMillis, SeededRandom.ofQuery(seed, ordinal));
-        RowSink.Buffer answers = new RowSink.Buffer(writer.limits().account());
+        RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
         writer.limits().begin(traits.valueBytesMax());
         writer.setInterruptible(true);
         try {
-            writer.run(traits.sql(), parameters, answers);
+            writer.run(traits.sql(), parameters, resultRows);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachineSpecific()) {
@@ -210,10 +210,10 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
             writer.setInterruptible(false);
             writer.limits().end();
         }
-        if (answers.isTooLarge()) {
+        if (resultRows.isTooLarge()) {
             throw RowSink.Buffer.tooLarge();
         }
-        return new SqlResult(answers.rows(), 0, memory.lastRowid());
+        return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
     }
 
     private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
@@ -224,15 +224,15 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         }
         if (traits.rowid() == Rowid.DEPENDS) {
             // only on the leader, which reports last_insert_rowid() after the statement; followers do not read it
-            writer.restoreSessionState(memory);
+            writer.restoreSessionState(sessionState);
         }
         long delayMillis = nowMillis - group.timeMillis();
-        SessionState recalled = traits.asksSession() ? memory : null;
+        SessionState restoredState = traits.readsSessionState() ? sessionState : null;
         SqlStatement statement = new SqlStatement(
-                traits.sql(), delayMillis, traits.counts(), traits.timeless(), recalled, 0, parameters);
+                traits.sql(), delayMillis, traits.countsChanges(), traits.clockFreeFunctions(), restoredState, 0, parameters);
         long cost = cost(statement);
-        RowSink.Buffer answers = new RowSink.Buffer(writer.limits().account());
-        TransactionRun.Outcome ended = run(statement, answers, traits.valueBytesMax());
+        RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
+        TransactionRun.Outcome ended = run(statement, resultRows, traits.valueBytesMax());
         SqliteError error = ended.error();
         SqlFailure limit = error == null ? null : writer.limits().explain(error);
         if (limit != null) {
@@ -241,19 +241,19 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
             throw writer.isDiscarding() ? SqlFailure.cancelled() : limit;
         }
         if (error != null && ended.undidAll()) {
-            over = true;
-            memory = new SessionState(memory.lastRowid(), traits.counts() ? 0 : memory.changes());
+            rolledBack = true;
+            sessionState = new SessionState(sessionState.lastRowid(), traits.countsChanges() ? 0 : sessionState.changes());
             group.rebuild();
             throw error.failure();
         }
-        SessionState after = traits.counts() ? after(traits, ended) : memory;
-        refuse(answers, after);
+        SessionState after = traits.countsChanges() ? after(traits, ended) : sessionState;
+        rejectIfUnsafe(resultRows, after);
         record(traits, statement, error, cost);
-        memory = after;
+        sessionState = after;
         if (error != null) {
             throw error.failure();
         }
-        return new SqlResult(answers.rows(), ended.changes(), memory.lastRowid());
+        return new SqlResult(resultRows.rows(), ended.changes(), sessionState.lastRowid());
     }
 
     /** Returns how many bytes a statement adds to the log entry. Throws if the transaction would exceed its limits. */
@@ -269,11 +269,11 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         return cost;
     }
 
-    private TransactionRun.Outcome run(SqlStatement statement, RowSink answers, int valueBytesMax) throws SQLException {
+    private TransactionRun.Outcome run(SqlStatement statement, RowSink resultRows, int valueBytesMax) throws SQLException {
         writer.limits().begin(valueBytesMax);
         writer.setInterruptible(true);
         try {
-            return run.run(statement, answers);
+            return run.run(statement, resultRows);
         } finally {
             writer.setInterruptible(false);
             writer.limits().end();
@@ -282,18 +282,18 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
 
     private SessionState after(StatementTraits traits, TransactionRun.Outcome ended) throws SQLException {
         boolean sameRowid = traits.rowid() == Rowid.STAYS || ended.changes() == 0;
-        return new SessionState(sameRowid ? memory.lastRowid() : writer.lastRowid(), ended.changes());
+        return new SessionState(sameRowid ? sessionState.lastRowid() : writer.lastRowid(), ended.changes());
     }
 
     /**
      * Rolls back and rejects the last statement if it inserted the largest possible rowid or its result is too large.
      */
-    private void refuse(RowSink.Buffer answers, SessionState after) throws SQLException, SqlFailure {
-        boolean lastOfAll = after.lastRowid() == Long.MAX_VALUE && memory.lastRowid() != Long.MAX_VALUE;
-        if (lastOfAll || answers.isTooLarge()) {
+    private void rejectIfUnsafe(RowSink.Buffer resultRows, SessionState after) throws SQLException, SqlFailure {
+        boolean reachedMaxRowid = after.lastRowid() == Long.MAX_VALUE && sessionState.lastRowid() != Long.MAX_VALUE;
+        if (reachedMaxRowid || resultRows.isTooLarge()) {
             // replay the whole commit group, because ROLLBACK TO would not undo PRAGMA defer_foreign_keys
             group.rebuild();
-            throw lastOfAll
+            throw reachedMaxRowid
                     ? SqlFailure.refused(
                             "cannot insert a row with the maximum rowid (9223372036854775807): SQLite would then"
                                     + " choose random rowids, which would differ between members")

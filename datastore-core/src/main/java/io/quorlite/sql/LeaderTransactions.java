@@ -25,44 +25,44 @@ final class LeaderTransactions {
     private final SqlReplica replica;
     private final WriteScheduler scheduler;
     private final LongSupplier millis;
-    private final Supplier<@Nullable WriteRejection> refusal;
+    private final Supplier<@Nullable WriteRejection> writeRejection;
     private final Consumer<Throwable> failures;
 
     /**
      * Creates the transaction runner of one database.
      *
      * @param millis supplies the wall-clock time in milliseconds
-     * @param refusal supplies the reason why writes are currently rejected, or null if they are accepted
+     * @param writeRejection supplies the reason why writes are currently rejected, or null if they are accepted
      * @param failures called with an error that leaves this replica unable to write
      */
     LeaderTransactions(
             SqlReplica replica,
             WriteScheduler scheduler,
             LongSupplier millis,
-            Supplier<@Nullable WriteRejection> refusal,
+            Supplier<@Nullable WriteRejection> writeRejection,
             Consumer<Throwable> failures) {
         this.replica = replica;
         this.scheduler = scheduler;
         this.millis = millis;
-        this.refusal = refusal;
+        this.writeRejection = writeRejection;
         this.failures = failures;
     }
 
     /**
      * Creates a transaction that does not hold the write lock yet.
      *
-     * @param withoutKeys whether foreign keys are not enforced in it
+     * @param foreignKeysOff whether foreign keys are not enforced in it
      */
-    ScheduledTransaction newTransaction(TransactionTranscript transcript, boolean withoutKeys) {
-        ScheduledTransaction turn = new ScheduledTransaction(transcript, scheduler.newCondition());
-        turn.foreignKeysOff = withoutKeys;
-        turn.exclusive = withoutKeys;
-        return turn;
+    ScheduledTransaction newTransaction(TransactionTranscript transcript, boolean foreignKeysOff) {
+        ScheduledTransaction scheduled = new ScheduledTransaction(transcript, scheduler.newCondition());
+        scheduled.foreignKeysOff = foreignKeysOff;
+        scheduled.exclusive = foreignKeysOff;
+        return scheduled;
     }
 
     /** Acquires the write lock now. Otherwise the first statement acquires it. */
-    void begin(ScheduledTransaction turn) throws SqlFailure {
-        withWriteLock(turn, null, transaction -> true);
+    void begin(ScheduledTransaction scheduled) throws SqlFailure {
+        withWriteLock(scheduled, null, transaction -> true);
     }
 
     /**
@@ -71,46 +71,46 @@ final class LeaderTransactions {
      * @throws SqlFailure if an execution fails; the earlier executions keep their effects. A conflict ends the
      *     transaction.
      */
-    List<SqlResult> execute(ScheduledTransaction turn, String sql, List<List<SqlValue>> parameterSets)
+    List<SqlResult> execute(ScheduledTransaction scheduled, String sql, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         try {
-            return withWriteLock(turn, sql, transaction -> run(turn, transaction, sql, parameterSets, results));
+            return withWriteLock(scheduled, sql, transaction -> run(scheduled, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
-            if (turn.ended) {
+            if (scheduled.ended) {
                 // wait before reporting: a constraint error may be caused by earlier transactions that are not
                 // committed yet
-                awaitEnd(turn);
+                awaitEnd(scheduled);
             }
             throw failure;
         }
     }
 
     /** Describes a statement's parameters and columns, using the schema as the transaction sees it. */
-    Description describe(ScheduledTransaction turn, String sql) throws SqlFailure {
-        return withWriteLock(turn, sql, transaction -> transaction.describe(sql));
+    Description describe(ScheduledTransaction scheduled, String sql) throws SqlFailure {
+        return withWriteLock(scheduled, sql, transaction -> transaction.describe(sql));
     }
 
     /** Runs a statement once for each parameter set, and commits the transaction if all executions succeed. */
-    List<SqlResult> executeAndCommit(ScheduledTransaction turn, String sql, List<List<SqlValue>> parameterSets)
+    List<SqlResult> executeAndCommit(ScheduledTransaction scheduled, String sql, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
-        turn.endsWithFailure = true;
+        scheduled.lastCall = true;
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
-        Ran ran = withWriteLock(turn, sql, transaction -> {
-            Ran done;
+        BatchOutcome ran = withWriteLock(scheduled, sql, transaction -> {
+            BatchOutcome done;
             try {
-                done = new Ran(run(turn, transaction, sql, parameterSets, results), null);
+                done = new BatchOutcome(run(scheduled, transaction, sql, parameterSets, results), null);
             } catch (SqlFailure e) {
                 if (e.kind() != SqlFailure.Kind.STATEMENT) {
                     throw e;
                 }
-                done = new Ran(List.of(), e);
+                done = new BatchOutcome(List.of(), e);
             }
             // As in SQLite, a single statement that fails halfway (OR FAIL) keeps its rows. A batch is atomic.
-            end(turn, transaction, done.failure == null || parameterSets.size() == 1);
+            end(scheduled, transaction, done.failure == null || parameterSets.size() == 1);
             return done;
         });
-        awaitEnd(turn);
+        awaitEnd(scheduled);
         if (ran.failure != null) {
             throw ran.failure;
         }
@@ -123,9 +123,9 @@ final class LeaderTransactions {
      * @throws SqlFailure on a conflict (the transaction was rolled back), an unknown outcome, or a violated deferred
      *     constraint
      */
-    void commit(ScheduledTransaction turn) throws SqlFailure {
-        end(turn, true);
-        awaitEnd(turn);
+    void commit(ScheduledTransaction scheduled) throws SqlFailure {
+        end(scheduled, true);
+        awaitEnd(scheduled);
     }
 
     /**
@@ -134,37 +134,37 @@ final class LeaderTransactions {
      * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
      *     then failed to commit
      */
-    void rollback(ScheduledTransaction turn) throws SqlFailure {
-        if (scheduler.isAborted(turn)) {
+    void rollback(ScheduledTransaction scheduled) throws SqlFailure {
+        if (scheduler.isAborted(scheduled)) {
             return;
         }
-        if (!scheduler.endPreempted(turn)) {
-            end(turn, false);
+        if (!scheduler.endPreempted(scheduled)) {
+            end(scheduled, false);
         }
-        awaitOutcome(turn);
+        awaitOutcome(scheduled);
     }
 
     /**
      * Returns whether the transaction ended without a commit or rollback by its client, for example because of a
      * constraint.
      */
-    boolean isOver(ScheduledTransaction turn) {
-        return scheduler.isAborted(turn);
+    boolean isOver(ScheduledTransaction scheduled) {
+        return scheduler.isAborted(scheduled);
     }
 
     /** Rolls the transaction back without waiting and without reporting an error. */
-    void abandon(ScheduledTransaction turn) {
-        scheduler.abandon(turn, SqlFailure.conflict("the transaction was aborted and rolled back"));
+    void abandon(ScheduledTransaction scheduled) {
+        scheduler.abandon(scheduled, SqlFailure.conflict("the transaction was aborted and rolled back"));
     }
 
     /** Cancels the transaction's running or waiting statement, if any. May be called from any thread. */
-    void cancel(ScheduledTransaction turn) {
-        scheduler.cancel(turn);
+    void cancel(ScheduledTransaction scheduled) {
+        scheduler.cancel(scheduled);
     }
 
-    private void awaitEnd(ScheduledTransaction turn) throws SqlFailure {
-        awaitOutcome(turn);
-        requireLatestState(turn);
+    private void awaitEnd(ScheduledTransaction scheduled) throws SqlFailure {
+        awaitOutcome(scheduled);
+        requireLatestState(scheduled);
     }
 
     /**
@@ -172,15 +172,15 @@ final class LeaderTransactions {
      * that this member was still the leader, so this waits for a read index, and throws a conflict if another leader
      * has changed the database.
      */
-    private void requireLatestState(ScheduledTransaction turn) throws SqlFailure {
-        ReadBarrier barrier = turn.barrier;
-        if (barrier != null && turn.baseSequence != ScheduledTransaction.NO_SEQUENCE) {
+    private void requireLatestState(ScheduledTransaction scheduled) throws SqlFailure {
+        ReadBarrier barrier = scheduled.barrier;
+        if (barrier != null && scheduled.baseSequence != ScheduledTransaction.NO_SEQUENCE) {
             try {
                 barrier.await();
             } catch (SqlFailure failure) {
                 throw cancellationToConflict(failure);
             }
-            if (scheduler.isOutdated(turn)) {
+            if (scheduler.isOutdated(scheduled)) {
                 throw SqlFailure.leaderChanged();
             }
         }
@@ -191,11 +191,11 @@ final class LeaderTransactions {
      * or failed. If this transaction changed nothing, an unknown outcome is reported as a conflict, because a retry is
      * safe.
      */
-    private void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
+    private void awaitOutcome(ScheduledTransaction scheduled) throws SqlFailure {
         try {
-            scheduler.awaitOutcome(turn);
+            scheduler.awaitOutcome(scheduled);
         } catch (SqlFailure failure) {
-            throw turn.hasChanges || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
+            throw scheduled.hasChanges || failure.kind() != SqlFailure.Kind.OUTCOME_UNKNOWN
                     ? failure
                     : SqlFailure.conflict(
                             "replication was not confirmed, so the transaction may have read uncommitted data; it"
@@ -204,12 +204,12 @@ final class LeaderTransactions {
     }
 
     /** Commits (if {@code keep}) or rolls back the transaction locally, without waiting for replication. */
-    void end(ScheduledTransaction turn, boolean keep) throws SqlFailure {
-        turn.endsWithFailure = true; // the transaction is over even if this call fails
-        turn.ending = true;
+    void end(ScheduledTransaction scheduled, boolean keep) throws SqlFailure {
+        scheduled.lastCall = true; // the transaction is over even if this call fails
+        scheduled.ending = true;
         try {
-            withWriteLock(turn, null, transaction -> {
-                end(turn, transaction, keep);
+            withWriteLock(scheduled, null, transaction -> {
+                end(scheduled, transaction, keep);
                 return keep;
             });
         } catch (SqlFailure failure) {
@@ -235,7 +235,7 @@ final class LeaderTransactions {
      *     transaction has been replayed up to that point
      */
     private List<SqlResult> run(
-            ScheduledTransaction turn,
+            ScheduledTransaction scheduled,
             LeaderTransaction transaction,
             String sql,
             List<List<SqlValue>> parameterSets,
@@ -247,13 +247,13 @@ final class LeaderTransactions {
         requireWriteAllowed(writes, mayGrow);
         SqlWriter writer = replica.writer();
         // check for free space during the statement too, since one statement can fill the disk
-        writer.setGrowing(mayGrow ? refusal : null);
+        writer.setGrowing(mayGrow ? writeRejection : null);
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
-                SqlResult result = turn.transcript.ask(transaction, sql, parameters, millis.getAsLong());
+                SqlResult result = scheduled.transcript.executeAndRecord(transaction, sql, parameters, millis.getAsLong());
                 results.add(result);
-                if (traits != null && revealsRowid(traits, result, turn.transcript.returnsRowids())) {
-                    turn.allowIdle(ScheduledTransaction.LONG_IDLE_NANOS);
+                if (traits != null && revealsRowid(traits, result, scheduled.transcript.returnsRowids())) {
+                    scheduled.allowIdle(ScheduledTransaction.LONG_IDLE_NANOS);
                 }
             }
             return results;
@@ -271,13 +271,13 @@ final class LeaderTransactions {
      */
     private static boolean revealsRowid(StatementTraits traits, SqlResult result, boolean rowids) {
         boolean inserted = result.changes() > 0 && traits.rowid() != StatementTraits.Rowid.STAYS;
-        return result.rows() == null ? inserted && rowids : inserted || traits.asksSession();
+        return result.rows() == null ? inserted && rowids : inserted || traits.readsSessionState();
     }
 
     /** Throws if the write is currently rejected. Statements that free space are accepted even on a full disk. */
     private void requireWriteAllowed(boolean writes, boolean mayGrow) throws SqlFailure {
-        WriteRejection now = refusal.get();
-        if (now != null && writes && (now.whole() || mayGrow)) {
+        WriteRejection now = writeRejection.get();
+        if (now != null && writes && (now.rejectsAllWrites() || mayGrow)) {
             throw now.failure();
         }
     }
@@ -294,20 +294,20 @@ final class LeaderTransactions {
         return SqlTokens.first(sql, 1).stream().anyMatch(verb -> FREEING.contains(verb.toUpperCase(Locale.ROOT)));
     }
 
-    private void end(ScheduledTransaction turn, LeaderTransaction transaction, boolean keep)
+    private void end(ScheduledTransaction scheduled, LeaderTransaction transaction, boolean keep)
             throws SQLException, SqlFailure {
         if (keep && !transaction.isRolledBack()) {
             transaction.flush();
-            turn.hasChanges = transaction.hasChanged();
+            scheduled.hasChanges = transaction.hasChanged();
             scheduler.openGroup().finish();
         } else {
             scheduler.openGroup().abandon();
         }
-        turn.leaveGroup();
-        turn.ended = true;
+        scheduled.leaveGroup();
+        scheduled.ended = true;
     }
 
-    private record Ran(List<SqlResult> results, @Nullable SqlFailure failure) {}
+    private record BatchOutcome(List<SqlResult> results, @Nullable SqlFailure failure) {}
 
     /** An operation that runs while the write lock is held. */
     private interface LockedOperation<T> {
@@ -320,39 +320,39 @@ final class LeaderTransactions {
      *
      * @param sql the client's statement that {@code use} prepares or runs; null if there is none
      */
-    private <T> T withWriteLock(ScheduledTransaction turn, @Nullable String sql, LockedOperation<T> use)
+    private <T> T withWriteLock(ScheduledTransaction scheduled, @Nullable String sql, LockedOperation<T> operation)
             throws SqlFailure {
-        turn.called();
+        scheduled.callStarted();
         while (true) {
-            scheduler.enter(turn);
+            scheduler.enter(scheduled);
             long begunNanos = System.nanoTime();
             T result = null;
             SqlFailure failure = null;
             try {
-                result = fitsThisStack(turn, sql) ? runHere(turn, use) : runOnLargeStack(turn, use);
+                result = fitsThisStack(scheduled, sql) ? runHere(scheduled, operation) : runOnLargeStack(scheduled, operation);
             } catch (SqlFailure e) {
                 failure = e;
             } catch (SQLException e) {
-                throw abort(turn, e);
+                throw abort(scheduled, e);
             } catch (OpenCommitGroup.ReplayException e) {
-                throw abort(turn, e.reason());
+                throw abort(scheduled, e.reason());
             } catch (RuntimeException | Error e) {
                 // Catch Error too, such as OutOfMemoryError: the write connection's state is unknown, and nothing else
                 // would release the write lock.
                 throw broken(e);
             }
-            SqlFailure told = scheduler.leave(turn, begunNanos, failure);
-            if (told == null && result != null) {
+            SqlFailure reported = scheduler.leave(scheduled, begunNanos, failure);
+            if (reported == null && result != null) {
                 return result;
             }
-            if (told != null && told.kind() != SqlFailure.Kind.ALONE) {
-                turn.failed(told);
-                throw told;
+            if (reported != null && reported.kind() != SqlFailure.Kind.ALONE) {
+                scheduled.failed(reported);
+                throw reported;
             }
         }
     }
 
-    private boolean fitsThisStack(ScheduledTransaction turn, @Nullable String sql) throws SQLException {
+    private boolean fitsThisStack(ScheduledTransaction scheduled, @Nullable String sql) throws SQLException {
         if (LargeStack.isCurrent()) {
             return true;
         }
@@ -360,20 +360,20 @@ final class LeaderTransactions {
         if (!stack.isCurrent() && replica.openGroup() == null) {
             stack.refresh();
         }
-        LeaderTransaction open = turn.transaction;
+        LeaderTransaction open = scheduled.transaction;
         return stack.isCurrent()
                 && (sql == null || stack.isShallow(sql))
-                && (open == null ? turn.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
+                && (open == null ? scheduled.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
     }
 
-    private <T> T runHere(ScheduledTransaction turn, LockedOperation<T> use) throws SqlFailure, SQLException {
-        replica.writer().limits().setAccount(turn.transcript.account());
-        return use.run(turn.transaction == null ? beginInGroup(turn) : turn.transaction);
+    private <T> T runHere(ScheduledTransaction scheduled, LockedOperation<T> operation) throws SqlFailure, SQLException {
+        replica.writer().limits().setAccount(scheduled.transcript.account());
+        return operation.run(scheduled.transaction == null ? beginInGroup(scheduled) : scheduled.transaction);
     }
 
-    private <T> T runOnLargeStack(ScheduledTransaction turn, LockedOperation<T> use) throws SqlFailure, SQLException {
+    private <T> T runOnLargeStack(ScheduledTransaction scheduled, LockedOperation<T> operation) throws SqlFailure, SQLException {
         try {
-            return LargeStack.call(() -> runHere(turn, use));
+            return LargeStack.call(() -> runHere(scheduled, operation));
         } catch (SqlFailure | SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -386,53 +386,53 @@ final class LeaderTransactions {
      * Handles an SQLite error outside a client's statement, and returns the failure for the client. Rolls back all
      * transactions of the open commit group; after an I/O error or corruption, reports the replica as failed instead.
      */
-    private SqlFailure abort(ScheduledTransaction turn, SQLException cause) {
+    private SqlFailure abort(ScheduledTransaction scheduled, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
         if (error.isStorageFailure()) {
             return broken(StorageException.of("using the write connection", cause));
         }
         SqlFailure failure = SqlFailure.conflict(
                 "the transaction was rolled back with its commit group (" + error.message() + "); retry it");
-        scheduler.abort(turn, failure);
+        scheduler.abort(scheduled, failure);
         return failure;
     }
 
     private SqlFailure broken(Throwable cause) {
-        SqlFailure told = scheduler.broken();
+        SqlFailure reported = scheduler.broken();
         failures.accept(cause);
-        return told;
+        return reported;
     }
 
     /**
      * Begins the transaction in the open commit group, starting a group if necessary, and replays its earlier
      * statements.
      */
-    private LeaderTransaction beginInGroup(ScheduledTransaction turn) throws SqlFailure, SQLException {
-        OpenCommitGroup round = replica.openGroup();
-        if (round != null && round.isForeignKeysOff() != turn.foreignKeysOff) {
+    private LeaderTransaction beginInGroup(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
+        OpenCommitGroup group = replica.openGroup();
+        if (group != null && group.isForeignKeysOff() != scheduled.foreignKeysOff) {
             replica.undo(); // safe: this commit group has no finished transaction to lose
-            round = null;
+            group = null;
         }
-        if (round == null) {
-            round = replica.begin(millis.getAsLong(), turn.foreignKeysOff);
+        if (group == null) {
+            group = replica.begin(millis.getAsLong(), scheduled.foreignKeysOff);
         }
-        if (turn.exclusive) {
-            round.makeExclusive();
+        if (scheduled.exclusive) {
+            group.makeExclusive();
         }
-        TransactionTranscript transcript = turn.transcript;
-        LeaderTransaction transaction = round.begin(transcript.seed(), transcript.memory());
-        if (round.size() > 0 || replica.position().sequence() != turn.readSequence) {
+        TransactionTranscript transcript = scheduled.transcript;
+        LeaderTransaction transaction = group.begin(transcript.seed(), transcript.sessionState());
+        if (group.size() > 0 || replica.position().sequence() != scheduled.readSequence) {
             // Other transactions have written since this one read, so replay its statements to check that the results
             // are unchanged.
             try {
                 transcript.replay(transaction);
             } catch (SqlFailure e) {
-                round.abandon(); // a partial replay must not stay in the group
+                group.abandon(); // a partial replay must not stay in the group
                 throw e;
             }
         }
-        turn.transaction = transaction;
-        turn.readSequence = ScheduledTransaction.NO_SEQUENCE;
+        scheduled.transaction = transaction;
+        scheduled.readSequence = ScheduledTransaction.NO_SEQUENCE;
         return transaction;
     }
 }

@@ -29,10 +29,10 @@ final class LeadingTerm {
     /**
      * Waits up to {@code nanosMax} nanoseconds until the database accepts writes on this member.
      *
-     * @param coming whether writes are still expected to be accepted soon; the wait ends when it returns false
+     * @param stillExpected whether writes are still expected to be accepted soon; the wait ends when it returns false
      */
-    void await(BooleanSupplier coming, long nanosMax) throws SqlFailure {
-        for (long waited = 0; term == 0 && waited < nanosMax && coming.getAsBoolean(); waited += POLL_NANOS) {
+    void await(BooleanSupplier stillExpected, long nanosMax) throws SqlFailure {
+        for (long waited = 0; term == 0 && waited < nanosMax && stillExpected.getAsBoolean(); waited += POLL_NANOS) {
             pause();
         }
     }

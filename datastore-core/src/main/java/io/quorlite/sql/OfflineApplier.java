@@ -35,7 +35,7 @@ public final class OfflineApplier implements AutoCloseable {
         databases = new SqlDatabases(
                 directory,
                 new Environment(
-                        (round, term, lost) -> lost.run(),
+                        (group, term, lost) -> lost.run(),
                         1,
                         1,
                         () -> 0,
@@ -57,9 +57,9 @@ public final class OfflineApplier implements AutoCloseable {
     /** Applies the commit groups in a log entry. Must be called in log order. */
     public void apply(long index, long term, byte[] entry) throws IOException {
         for (Proposal proposal : CommandCodec.decode(entry)) {
-            CommitGroup round = CommitGroup.in(proposal.command(), term);
-            if (round != null) {
-                LargeStack.run(() -> databases.apply(round, entry.length, index, term));
+            CommitGroup group = CommitGroup.in(proposal.command(), term);
+            if (group != null) {
+                LargeStack.run(() -> databases.apply(group, entry.length, index, term));
             }
         }
         databases.dispatched(index);
@@ -81,9 +81,9 @@ public final class OfflineApplier implements AutoCloseable {
         SortedMap<Long, Long> miscounted = new TreeMap<>();
         expectedCounts.forEach((id, count) -> {
             SqlDatabase database = databases.get(id);
-            long had = database == null ? 0 : database.commitGroupCount();
-            if (had > 0 && had != count) {
-                miscounted.put(id, had);
+            long applied = database == null ? 0 : database.commitGroupCount();
+            if (applied > 0 && applied != count) {
+                miscounted.put(id, applied);
             }
         });
         return miscounted;

@@ -64,14 +64,14 @@ final class OpenCommitGroup {
     /**
      * Begins a commit group, and its SQLite transaction, on a database that has applied the log up to {@code base}.
      *
-     * @param withoutKeys whether foreign keys are not enforced; such a group holds only one transaction
+     * @param disableForeignKeys whether foreign keys are not enforced; such a group holds only one transaction
      */
     static OpenCommitGroup begin(
-            SqlWriter writer, long database, CommitGroupPosition base, long timeMillis, boolean withoutKeys)
+            SqlWriter writer, long database, CommitGroupPosition base, long timeMillis, boolean disableForeignKeys)
             throws SQLException {
-        writer.begin(withoutKeys);
+        writer.begin(disableForeignKeys);
         return new OpenCommitGroup(
-                writer, database, base, timeMillis, withoutKeys || writer.hasDeferredKeys(), withoutKeys);
+                writer, database, base, timeMillis, disableForeignKeys || writer.hasDeferredKeys(), disableForeignKeys);
     }
 
     /** Returns the leader's wall-clock time at the start of the group. */
@@ -121,11 +121,11 @@ final class OpenCommitGroup {
         return exclusive;
     }
 
-    LeaderTransaction begin(long seed, SessionState memory) throws SQLException {
+    LeaderTransaction begin(long seed, SessionState sessionState) throws SQLException {
         if (current != null || exclusive && !finished.isEmpty()) {
             throw new IllegalStateException("the commit group cannot accept another transaction");
         }
-        LeaderTransaction begun = new LeaderTransaction(writer, this, seed, memory);
+        LeaderTransaction begun = new LeaderTransaction(writer, this, seed, sessionState);
         current = begun;
         return begun;
     }
@@ -196,8 +196,8 @@ final class OpenCommitGroup {
         }
     }
 
-    void requireSame(long repeated, long before) {
-        if (repeated != before) {
+    void requireSame(long replayedHash, long before) {
+        if (replayedHash != before) {
             throw new ReplayException(new SQLException("replayed statements gave different results"));
         }
     }

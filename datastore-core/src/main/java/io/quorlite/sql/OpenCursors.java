@@ -51,15 +51,15 @@ final class OpenCursors {
     }
 
     /** Returns the first page of a result, and opens a cursor if more rows remain. */
-    Page open(SqlRows answer, int pageRows, boolean ofTransaction) throws SessionException {
-        List<@Nullable Object[]> rows = answer.rows();
+    Page open(SqlRows result, int pageRows, boolean ofTransaction) throws SessionException {
+        List<@Nullable Object[]> rows = result.rows();
         int end = pageEnd(rows, pageRows);
-        if (end == rows.size() && answer.unread() == null) {
+        if (end == rows.size() && result.unread() == null) {
             return new Page(rows, Page.END);
         }
         Cursor rest = new Cursor(
                 rows.subList(end, rows.size()),
-                answer.unread(),
+                result.unread(),
                 ofTransaction,
                 rows.stream()
                         .mapToLong(row -> RowSink.VALUE_BYTES + RowSink.bytes(row))

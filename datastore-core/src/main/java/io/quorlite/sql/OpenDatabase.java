@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
  * The components of a database whose file is open.
  *
  * @param readers the read connections for clients
- * @param turns the scheduler of the write lock
+ * @param scheduler the scheduler of the write lock
  * @param leader runs clients' write transactions while this member is the leader
  */
-record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler turns, LeaderTransactions leader) {
+record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler scheduler, LeaderTransactions leader) {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final String QUARANTINE_SUFFIX = ".damaged";
     private static final List<String> PARTS = List.of("", "-wal");
@@ -38,40 +38,40 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler turns
     static OpenDatabase open(
             Path file,
             long id,
-            Environment surroundings,
+            Environment environment,
             SqlQuota quota,
             LongConsumer length,
             Consumer<Throwable> failures)
             throws IOException {
         SqlReplica replica;
         try {
-            replica = SqlReplica.open(file, id, surroundings.threads(), failures);
-        } catch (CorruptDatabaseException damage) {
-            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, QUARANTINE_SUFFIX, damage);
+            replica = SqlReplica.open(file, id, environment.threads(), failures);
+        } catch (CorruptDatabaseException corruption) {
+            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, QUARANTINE_SUFFIX, corruption);
             quarantine(file);
-            replica = SqlReplica.open(file, id, surroundings.threads(), failures);
+            replica = SqlReplica.open(file, id, environment.threads(), failures);
         }
         try {
-            replica.writer().limitStatements(surroundings.statementNanosMax());
-            replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, surroundings.room()));
+            replica.writer().limitStatements(environment.statementNanosMax());
+            replica.writer().limitFile(new FileLimit(replica.database().writer(), quota, id, environment.applySpace()));
             // Allow temporary files of twice the database's size beyond the normal limit. A write needs a statement
             // journal, and CREATE INDEX sorts its whole table; both must work even when the quota is reached.
             AtomicLong committed = new AtomicLong();
             replica.writer()
                     .limits()
-                    .limitTempFiles(() -> quota.tempBytesMax(surroundings.room()) + 2 * committed.get());
+                    .limitTempFiles(() -> quota.tempBytesMax(environment.applySpace()) + 2 * committed.get());
             replica.setSizeListener(length.andThen(committed::set));
         } catch (SQLException e) {
             replica.close();
             throw StorageException.of("initializing " + file, e);
         }
-        WriteScheduler turns =
-                new WriteScheduler(replica, surroundings.log(), surroundings.outcomeNanosMax(), failures);
+        WriteScheduler scheduler =
+                new WriteScheduler(replica, environment.log(), environment.outcomeNanosMax(), failures);
         return new OpenDatabase(
                 replica,
-                new SqlReaders(replica.database(), () -> quota.tempBytesMax(surroundings.room())),
-                turns,
-                new LeaderTransactions(replica, turns, surroundings.millis(), surroundings.refusal(), failures));
+                new SqlReaders(replica.database(), () -> quota.tempBytesMax(environment.applySpace())),
+                scheduler,
+                new LeaderTransactions(replica, scheduler, environment.millis(), environment.writeRejection(), failures));
     }
 
     static boolean isQuarantined(Path file) {

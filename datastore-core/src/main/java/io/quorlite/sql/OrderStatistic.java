@@ -37,8 +37,8 @@ final class OrderStatistic extends Function.Aggregate {
      */
     private boolean real;
 
-    OrderStatistic(Kind kind, PlainSqlite sqlite, DeterministicContext circumstances) {
-        this.circumstances = circumstances;
+    OrderStatistic(Kind kind, PlainSqlite sqlite, DeterministicContext context) {
+        this.circumstances = context;
         this.kind = kind;
         this.sqlite = sqlite;
     }
@@ -93,15 +93,15 @@ final class OrderStatistic extends Function.Aggregate {
     @Override
     protected void xFinal() throws SQLException {
         Arrays.sort(values, 0, count);
-        Number answer = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
+        Number statistic = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
         circumstances.release((long) values.length * Long.BYTES);
         values = NONE;
-        if (answer == null) {
+        if (statistic == null) {
             result();
-        } else if (answer instanceof Long integer) {
+        } else if (statistic instanceof Long integer) {
             result(integer.longValue());
         } else {
-            result(answer.doubleValue());
+            result(statistic.doubleValue());
         }
     }
 

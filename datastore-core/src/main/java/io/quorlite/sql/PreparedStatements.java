@@ -105,11 +105,11 @@ final class PreparedStatements {
     }
 
     /** Runs a statement to completion with one set of parameters. */
-    void run(String sql, List<SqlValue> parameters, RowSink answers) throws SQLException {
+    void run(String sql, List<SqlValue> parameters, RowSink sink) throws SQLException {
         Prepared prepared = take(sql);
         try {
             if (execute(prepared.statement, parameters)) {
-                read(prepared, answers);
+                read(prepared, sink);
             }
         } catch (SQLException | RuntimeException e) {
             prepared.statement.close(); // sqlite-jdbc has already closed it after most errors
@@ -178,13 +178,13 @@ final class PreparedStatements {
         }
     }
 
-    private void read(Prepared prepared, RowSink answers) throws SQLException {
+    private void read(Prepared prepared, RowSink sink) throws SQLException {
         try (ResultSet rows = prepared.rows(schema)) {
             List<Column> columns = prepared.columns(rows, schema);
-            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), answers::charge);
-            answers.columns(columns);
+            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), sink::charge);
+            sink.columns(columns);
             while (rows.next()) {
-                answers.row(reader.row());
+                sink.row(reader.row());
             }
         }
     }
@@ -250,9 +250,9 @@ final class PreparedStatements {
         }
         if (cache.size() > CACHED_MAX) {
             Iterator<Prepared> oldest = cache.values().iterator();
-            Prepared gone = oldest.next();
+            Prepared evicted = oldest.next();
             oldest.remove();
-            gone.statement.close();
+            evicted.statement.close();
         }
     }
 

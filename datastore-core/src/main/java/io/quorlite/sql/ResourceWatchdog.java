@@ -131,34 +131,34 @@ final class ResourceWatchdog {
 
     private void check() throws SQLException {
         Map<StatementLimits.Run, Sample> current = new HashMap<>();
-        List<Sample> slow = new ArrayList<>();
+        List<Sample> longRunning = new ArrayList<>();
         for (StatementLimits limits : connections()) {
             StatementLimits.Run run = limits.current();
             if (run != null) {
                 Sample known = samples.get(run);
                 current.put(run, known == null ? new Sample(limits, run) : known);
                 if (known != null) {
-                    slow.add(known);
+                    longRunning.add(known);
                 }
             }
         }
         samples = current;
-        if (slow.isEmpty()) {
+        if (longRunning.isEmpty()) {
             return;
         }
         long nativeBytes = ProcessUsage.nativeBytes();
-        for (Sample sample : slow) {
+        for (Sample sample : longRunning) {
             unscannedBytes += sample.measure(nativeBytes);
         }
-        checkNativeMemory(slow, nativeBytes);
+        checkNativeMemory(longRunning, nativeBytes);
         if (unscannedBytes >= SCAN_AFTER_BYTES && System.nanoTime() - nextScanNanos >= 0) {
-            checkTempFiles(slow);
+            checkTempFiles(longRunning);
         }
     }
 
-    private static void checkNativeMemory(List<Sample> slow, long nativeBytes) throws SQLException {
+    private static void checkNativeMemory(List<Sample> longRunning, long nativeBytes) throws SQLException {
         long grownBytes = nativeBytes
-                - slow.stream()
+                - longRunning.stream()
                         .mapToLong(sample -> sample.nativeBaseBytes)
                         .min()
                         .orElseThrow();
@@ -166,8 +166,8 @@ final class ResourceWatchdog {
             return;
         }
         long mostFaults =
-                slow.stream().mapToLong(sample -> sample.newFaults).max().orElseThrow();
-        for (Sample sample : slow) {
+                longRunning.stream().mapToLong(sample -> sample.newFaults).max().orElseThrow();
+        for (Sample sample : longRunning) {
             if (sample.newFaults >= Math.max(FAULTS_MIN, mostFaults / 2)) {
                 sample.limits.stop(
                         sample.run,
@@ -181,13 +181,13 @@ final class ResourceWatchdog {
         }
     }
 
-    private void checkTempFiles(List<Sample> slow) throws SQLException {
+    private void checkTempFiles(List<Sample> longRunning) throws SQLException {
         long begunNanos = System.nanoTime();
         long bytes = ProcessUsage.tempFileBytes();
         long endedNanos = System.nanoTime();
         nextScanNanos = endedNanos + SCAN_PAUSE_FACTOR * (endedNanos - begunNanos);
         unscannedBytes = 0;
-        for (Sample sample : slow) {
+        for (Sample sample : longRunning) {
             long limit = sample.limits.tempBytesMax();
             if (sample.wroteSinceScan && bytes > limit) {
                 sample.limits.stop(

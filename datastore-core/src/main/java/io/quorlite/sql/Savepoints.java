@@ -19,7 +19,7 @@ final class Savepoints {
      *
      * @return whether the outermost savepoint was released, so that the transaction must commit
      */
-    boolean end(String verb, String sql) {
+    boolean recordAndIsFinished(String verb, String sql) {
         List<String> tokens = SqlTokens.first(sql, TOKENS_MAX);
         String name = SqlTokens.unquoted(tokens.get(tokens.size() - 1)).toLowerCase(Locale.ROOT);
         if (verb.equals("SAVEPOINT")) {

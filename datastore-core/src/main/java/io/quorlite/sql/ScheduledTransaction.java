@@ -79,7 +79,7 @@ final class ScheduledTransaction {
      * Whether the thread that waits for this transaction also has the job of checking periodically if the holder of the
      * write lock has been idle too long. There is no timer thread for that.
      */
-    boolean watches;
+    boolean monitorsLockHolder;
 
     /**
      * This transaction's running state on the SQLite write connection. Null before it gets the write lock, while it is
@@ -121,7 +121,7 @@ final class ScheduledTransaction {
      * Whether the client's current call is the transaction's last (a commit, a rollback or an auto-commit statement),
      * so that the transaction ends even if the call fails.
      */
-    boolean endsWithFailure;
+    boolean lastCall;
 
     /** Whether the current call is a commit or rollback, whose wait for the write lock cannot be cancelled. */
     boolean ending;
@@ -153,27 +153,27 @@ final class ScheduledTransaction {
     private ClientHistory history = new ClientHistory();
     private long idleSinceNanos; // 0 until the first call completes
     private long replayNanos;
-    private SessionState memory;
+    private SessionState sessionState;
 
     ScheduledTransaction(TransactionTranscript transcript, Condition wakeUp) {
         this.transcript = transcript;
         this.wakeUp = wakeUp;
-        this.memory = transcript.memory();
+        this.sessionState = transcript.sessionState();
     }
 
     /**
      * Attaches the record of the client's recent pauses and conflicts, and lets this transaction keep the write lock
      * longer if the client recently had a conflict. Must be called before the first statement.
      */
-    void follow(ClientHistory former) {
-        history = former;
-        if (former.nextIsContended()) {
+    void setClientHistory(ClientHistory clientHistory) {
+        history = clientHistory;
+        if (clientHistory.nextIsContended()) {
             allowIdle(LONG_IDLE_NANOS);
         }
     }
 
     /** Records the start of a client call, and how long the client was idle before it. */
-    void called() {
+    void callStarted() {
         if (idleSinceNanos != 0) {
             history.pauseNanos = idleNanos();
         }
@@ -190,7 +190,7 @@ final class ScheduledTransaction {
     }
 
     /** Records the end of a call that took {@code nanos}, and starts the idle timer. */
-    void worked(long nanos) {
+    void callEnded(long nanos) {
         idleSinceNanos = System.nanoTime();
         replayNanos = Math.min(replayNanos + nanos, IDLE_NANOS_MAX);
         if (nanos > COSTLY_NANOS) {
@@ -226,13 +226,13 @@ final class ScheduledTransaction {
     }
 
     /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next transaction. */
-    SessionState memory() {
-        return transaction == null ? memory : transaction.memory();
+    SessionState sessionState() {
+        return transaction == null ? sessionState : transaction.sessionState();
     }
 
     /** Detaches the transaction from the open commit group. */
     void leaveGroup() {
-        memory = memory();
+        sessionState = sessionState();
         transaction = null;
         replayNanos = 0;
     }

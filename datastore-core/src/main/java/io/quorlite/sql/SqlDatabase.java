@@ -44,10 +44,10 @@ public final class SqlDatabase implements AutoCloseable {
      * @param statementNanosMax the timeout of a client's statement in a write transaction
      * @param millis the wall clock
      * @param seeds supplies random seeds that do not repeat on any member
-     * @param refusal supplies the reason why writes are currently rejected, or null if they are accepted
+     * @param writeRejection supplies the reason why writes are currently rejected, or null if they are accepted
      * @param threads runs slow tasks, at most two at a time for each database
      * @param fatal called with a disk error, after which the member must stop
-     * @param room the disk space available for applying log entries
+     * @param applySpace the disk space available for applying log entries
      */
     public record Environment(
             CommitGroupLog log,
@@ -55,10 +55,10 @@ public final class SqlDatabase implements AutoCloseable {
             long statementNanosMax,
             LongSupplier millis,
             LongSupplier seeds,
-            Supplier<@Nullable WriteRejection> refusal,
+            Supplier<@Nullable WriteRejection> writeRejection,
             Executor threads,
             Consumer<Throwable> fatal,
-            ApplySpace room) {
+            ApplySpace applySpace) {
         /** Creates an environment with unlimited disk space. */
         public Environment(
                 CommitGroupLog log,
@@ -66,10 +66,10 @@ public final class SqlDatabase implements AutoCloseable {
                 long statementNanosMax,
                 LongSupplier millis,
                 LongSupplier seeds,
-                Supplier<@Nullable WriteRejection> refusal,
+                Supplier<@Nullable WriteRejection> writeRejection,
                 Executor threads,
                 Consumer<Throwable> fatal) {
-            this(log, outcomeNanosMax, statementNanosMax, millis, seeds, refusal, threads, fatal, ApplySpace.UNLIMITED);
+            this(log, outcomeNanosMax, statementNanosMax, millis, seeds, writeRejection, threads, fatal, ApplySpace.UNLIMITED);
         }
     }
 
@@ -84,7 +84,7 @@ public final class SqlDatabase implements AutoCloseable {
     private volatile @Nullable ResultDifference difference;
     private volatile boolean overruling;
     private volatile long servingFrom;
-    private volatile long wantedBytes; // the free space at which a paused database is retried
+    private volatile long resumeAtFreeBytes; // the free space at which a paused database is retried
     private volatile long committedBytes;
 
     // guarded by this
@@ -102,21 +102,21 @@ public final class SqlDatabase implements AutoCloseable {
      *
      * @param file the database file, which is created on first use
      * @param id the cluster-wide database id
-     * @param passed tracks the log index up to which the Raft apply thread has called {@link #apply} for all of this
+     * @param dispatched tracks the log index up to which the Raft apply thread has called {@link #apply} for all of this
      *     database's entries
      * @param quota the size quota shared by all databases
      */
-    SqlDatabase(Path file, long id, DispatchedIndex passed, Environment environment, SqlQuota quota) {
+    SqlDatabase(Path file, long id, DispatchedIndex dispatched, Environment environment, SqlQuota quota) {
         this.file = file;
         this.id = id;
         this.environment = environment;
         this.quota = quota;
         this.health = new DatabaseHealth(id, environment.fatal(), this::stop);
         this.sessions = new OpenSessions(environment.threads(), health);
-        this.queue = new ApplyQueue(environment.threads(), passed, health);
+        this.queue = new ApplyQueue(environment.threads(), dispatched, health);
         this.unapplied = new UnappliedCommitGroups(
                 DatabaseFiles.sibling(file, ".undone"),
-                () -> health.needsSnapshot() ? environment.room().freeBytes() : 0);
+                () -> health.needsSnapshot() ? environment.applySpace().freeBytes() : 0);
     }
 
     /** Returns whether the database is closed, for example because it was dropped or the member is stopping. */
@@ -187,7 +187,7 @@ public final class SqlDatabase implements AutoCloseable {
                     + " commit groups");
         }
         if (leadingTerm.get() != 0) {
-            opened.turns().open(leadingTerm.get());
+            opened.scheduler().open(leadingTerm.get());
         }
         open = opened;
         usedNanos = System.nanoTime();
@@ -223,7 +223,7 @@ public final class SqlDatabase implements AutoCloseable {
             idle.replica().persist();
             position = idle.position();
             open = null;
-            idle.turns().retire();
+            idle.scheduler().retire();
             idle.readers().close();
             idle.replica().close();
         } catch (IOException | RuntimeException e) {
@@ -270,9 +270,9 @@ public final class SqlDatabase implements AutoCloseable {
             awaitApplied(servingFrom);
             barrier.await();
         };
-        ReadBarrier whole = new HealthCheckingBarrier(
+        ReadBarrier healthChecking = new HealthCheckingBarrier(
                 health, reads, () -> leadingTerm.await(aboutToLead, environment.outcomeNanosMax()));
-        return new SqlSession(parts.readers(), parts.leader(), whole, environment.millis(), environment.seeds());
+        return new SqlSession(parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
     }
 
     OpenSessions sessions() {
@@ -297,11 +297,11 @@ public final class SqlDatabase implements AutoCloseable {
      * by the time it reaches log index {@code index}. If not, the missing ones are no longer in the log, and the
      * database is marked as needing a snapshot.
      */
-    void require(long rounds, long index) {
+    void requireCommitGroupCount(long groupCount, long index) {
         queue.add(index, 0, () -> {
-            long had = position().sequence();
-            if (had < rounds) {
-                markNeedsSnapshot("has applied only " + had + " of " + rounds + " commit groups");
+            long applied = position().sequence();
+            if (applied < groupCount) {
+                markNeedsSnapshot("has applied only " + applied + " of " + groupCount + " commit groups");
             }
         });
     }
@@ -327,9 +327,9 @@ public final class SqlDatabase implements AutoCloseable {
      *
      * @param bytes the approximate heap size of the group
      */
-    void apply(CommitGroup round, long bytes, long index, long term) {
-        unapplied.add(new UnappliedCommitGroups.Entry(round, bytes, index, term));
-        queue.add(index, bytes, () -> applyQueued(round, index, term));
+    void apply(CommitGroup group, long bytes, long index, long term) {
+        unapplied.add(new UnappliedCommitGroups.Entry(group, bytes, index, term));
+        queue.add(index, bytes, () -> applyQueued(group, index, term));
     }
 
     /**
@@ -340,16 +340,16 @@ public final class SqlDatabase implements AutoCloseable {
         return unapplied;
     }
 
-    private void applyQueued(CommitGroup round, long index, long term) {
-        long freeBytes = environment.room().freeBytes();
+    private void applyQueued(CommitGroup group, long index, long term) {
+        long freeBytes = environment.applySpace().freeBytes();
         OpenDatabase taken = acquire();
         try {
-            CommitGroupPosition had = taken.position();
-            long next = had.sequence() + 1;
-            if (round.sequence() > next) {
+            CommitGroupPosition applied = taken.position();
+            long next = applied.sequence() + 1;
+            if (group.sequence() > next) {
                 markNeedsSnapshot(
-                        "is missing the commit groups between " + had.sequence() + " and " + round.sequence());
-            } else if (round.sequence() == next && round.baseHash() != had.hash()) {
+                        "is missing the commit groups between " + applied.sequence() + " and " + group.sequence());
+            } else if (group.sequence() == next && group.baseHash() != applied.hash()) {
                 // This is divergence, not a stale commit group from a deposed leader: that would have a lower sequence
                 // number.
                 markNeedsSnapshot(
@@ -357,10 +357,10 @@ public final class SqlDatabase implements AutoCloseable {
             } else if (health.needsSnapshot()) {
                 queue.stop();
             } else {
-                boolean ofSchema = ChangeCounter.mayChangeSchema(round);
+                boolean ofSchema = ChangeCounter.mayChangeSchema(group);
                 taken.readers().changing(ofSchema);
                 try {
-                    taken.turns().applyCommitted(round, index, term);
+                    taken.scheduler().applyCommitted(group, index, term);
                 } finally {
                     taken.readers().changed(ofSchema);
                 }
@@ -369,7 +369,7 @@ public final class SqlDatabase implements AutoCloseable {
         } catch (SqlReplica.ClosingException e) {
             queue.stop(); // already stopped by the close
         } catch (SqlReplica.DiskFullException e) {
-            wantedBytes = freeBytes + RETRY_SPACE_BYTES;
+            resumeAtFreeBytes = freeBytes + RETRY_SPACE_BYTES;
             health.markOutOfSpace();
             queue.stop();
         } catch (DivergedException e) {
@@ -395,7 +395,7 @@ public final class SqlDatabase implements AutoCloseable {
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return health.isSuspended() ? health.isRetryDue() : environment.room().freeBytes() >= wantedBytes;
+        return health.isSuspended() ? health.isRetryDue() : environment.applySpace().freeBytes() >= resumeAtFreeBytes;
     }
 
     /**
@@ -420,8 +420,8 @@ public final class SqlDatabase implements AutoCloseable {
      * Marks this replica as diverged, so that it needs a snapshot: for the commit group with sequence number
      * {@code round}, a majority of members computed a different result hash than this member.
      */
-    public void markDiverged(long round) {
-        markNeedsSnapshot("has diverged: its results for commit group " + round + " differ from the majority's");
+    public void markDiverged(long group) {
+        markNeedsSnapshot("has diverged: its results for commit group " + group + " differ from the majority's");
     }
 
     /** Returns a lower bound of the number of applied commit groups. */
@@ -442,14 +442,14 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Reports that the file is corrupt, so that it needs a snapshot from another member. */
-    public void markCorrupt(CorruptDatabaseException damage) {
-        health.accept(damage);
+    public void markCorrupt(CorruptDatabaseException corruption) {
+        health.accept(corruption);
     }
 
     /** Starts accepting writes in {@code term}. The database must have applied all earlier entries. */
     synchronized void lead(long term) {
         if (open != null) {
-            open.turns().open(term);
+            open.scheduler().open(term);
         }
         leadingTerm.set(term);
     }
@@ -457,7 +457,7 @@ public final class SqlDatabase implements AutoCloseable {
     private synchronized void follow() {
         leadingTerm.set(0);
         if (open != null) {
-            open.turns().close();
+            open.scheduler().close();
         }
     }
 
@@ -622,7 +622,7 @@ public final class SqlDatabase implements AutoCloseable {
             open = null;
         }
         if (ended != null) {
-            ended.turns().retire(); // wakes the clients that wait for replication
+            ended.scheduler().retire(); // wakes the clients that wait for replication
         }
         sessions.close();
         if (ended != null) {

@@ -57,7 +57,7 @@ public final class SqlDatabases implements AutoCloseable {
      */
     private static final int OPEN_KEPT = 100;
 
-    private static final long CROWDED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SHORT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The interval at which {@link #awaitDone} checks whether the member is shutting down. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -67,14 +67,14 @@ public final class SqlDatabases implements AutoCloseable {
      * instance. At most about this many bytes of them are left for the final handover, which blocks the Raft apply
      * thread.
      */
-    private static final long AT_ONCE_BYTES = 4 << 20;
+    private static final long FINAL_HANDOVER_BYTES = 4 << 20;
 
     /**
      * Limits how long a reopened database may catch up on buffered commit groups in the background: until it has
      * received this multiple of the initially buffered bytes. The remainder is then handed over while the Raft apply
      * thread is blocked.
      */
-    private static final long AHEAD_TIMES = 4;
+    private static final long CATCH_UP_FACTOR_MAX = 4;
 
     private final Path directory;
     private final Environment environment;
@@ -120,22 +120,22 @@ public final class SqlDatabases implements AutoCloseable {
 
     /**
      * Opens the SQL databases before the Raft log is applied, at startup or after a snapshot was installed. A database
-     * serves no client until it has applied the log up to {@code index}; see also {@link #require}. Files of dropped
-     * databases are not deleted until {@link #sweep}.
+     * serves no client until it has applied the log up to {@code index}; see also {@link #requireCommitGroupCounts}. Files of dropped
+     * databases are not deleted until {@link #deleteDroppedFiles}.
      *
-     * @param rounds the number of commit groups that each database should have applied at {@code index}, by database id
+     * @param groupCounts the number of commit groups that each database should have applied at {@code index}, by database id
      * @param index the applied index of the key-value store
      * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
      */
-    public long begin(Map<Long, Long> rounds, long index) throws IOException {
+    public long begin(Map<Long, Long> groupCounts, long index) throws IOException {
         delete(file -> file.endsWith(COPY), id -> true); // left by a crash
-        reconcile(rounds.keySet(), index);
+        reconcile(groupCounts.keySet(), index);
         long complete = index;
         for (Map.Entry<Long, SqlDatabase> each : databases.entrySet()) {
             SqlDatabase database = each.getValue();
             database.serveFrom(index);
             CommitGroupPosition position = database.position();
-            if (position.sequence() < rounds.getOrDefault(each.getKey(), 0L)) {
+            if (position.sequence() < groupCounts.getOrDefault(each.getKey(), 0L)) {
                 complete = Math.min(complete, position.appliedIndex());
             }
         }
@@ -147,10 +147,10 @@ public final class SqlDatabases implements AutoCloseable {
      * Checks that each database has applied all its commit groups, after the log has been replayed up to {@code index}.
      * A database that lacks some is marked as needing a snapshot.
      *
-     * @param rounds the expected number of commit groups, by database id
+     * @param groupCounts the expected number of commit groups, by database id
      */
-    public void require(Map<Long, Long> rounds, long index) {
-        databases.forEach((id, database) -> database.require(rounds.getOrDefault(id, 0L), index));
+    public void requireCommitGroupCounts(Map<Long, Long> groupCounts, long index) {
+        databases.forEach((id, database) -> database.requireCommitGroupCount(groupCounts.getOrDefault(id, 0L), index));
     }
 
     /**
@@ -158,7 +158,7 @@ public final class SqlDatabases implements AutoCloseable {
      * after Raft has delivered an entry. Until then, the list of databases passed to {@link #begin} may come from a
      * store that does not match the Raft log, and must not be trusted for deletions.
      */
-    public void sweep() throws IOException {
+    public void deleteDroppedFiles() throws IOException {
         delete(id -> !databases.containsKey(id) && !dropped.contains(id));
         pruneQuarantined();
     }
@@ -360,9 +360,9 @@ public final class SqlDatabases implements AutoCloseable {
      * thread.
      */
     private void transferMostBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
-        long bytesMax = AHEAD_TIMES * old.unapplied().bytes();
+        long bytesMax = CATCH_UP_FACTOR_MAX * old.unapplied().bytes();
         long given = 0;
-        while (given < bytesMax && old.unapplied().bytes() > AT_ONCE_BYTES) {
+        while (given < bytesMax && old.unapplied().bytes() > FINAL_HANDOVER_BYTES) {
             given += transferBacklog(old, renewed);
         }
     }
@@ -377,7 +377,7 @@ public final class SqlDatabases implements AutoCloseable {
         }
         long bytes = 0;
         for (UnappliedCommitGroups.Entry each : old.unapplied().take()) {
-            renewed.apply(each.round(), each.bytes(), each.index(), each.term());
+            renewed.apply(each.group(), each.bytes(), each.index(), each.term());
             bytes += each.bytes();
         }
         return bytes;
@@ -440,10 +440,10 @@ public final class SqlDatabases implements AutoCloseable {
      *
      * @param bytes the approximate heap size of the group while it is queued
      */
-    public synchronized void apply(CommitGroup round, long bytes, long index, long term) {
-        SqlDatabase database = databases.get(round.database());
+    public synchronized void apply(CommitGroup group, long bytes, long index, long term) {
+        SqlDatabase database = databases.get(group.database());
         if (database != null) {
-            database.apply(round, bytes, index, term);
+            database.apply(group, bytes, index, term);
         }
     }
 
@@ -503,7 +503,7 @@ public final class SqlDatabases implements AutoCloseable {
     /** Closes the files of idle databases. Should be called periodically, from any thread. */
     public void closeIdle() {
         long open = databases.values().stream().filter(SqlDatabase::isOpen).count();
-        long idleNanos = open > OPEN_KEPT ? CROWDED_NANOS : SqlDatabase.IDLE_NANOS_MAX;
+        long idleNanos = open > OPEN_KEPT ? SHORT_IDLE_NANOS : SqlDatabase.IDLE_NANOS_MAX;
         databases.values().forEach(database -> database.closeIfIdleLater(idleNanos));
     }
 

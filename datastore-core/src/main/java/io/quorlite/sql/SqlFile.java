@@ -30,22 +30,22 @@ public final class SqlFile {
      * @return the number of commit groups that it has applied
      * @throws io.quorlite.sqlite.CorruptDatabaseException if the file is corrupt or is not a Quorlite database
      */
-    public static long verify(Path file, Throttle pace) throws IOException {
-        return LargeStack.call(() -> verifyHere(file, pace));
+    public static long verify(Path file, Throttle throttle) throws IOException {
+        return LargeStack.call(() -> verifyHere(file, throttle));
     }
 
-    private static long verifyHere(Path file, Throttle pace) {
-        DeterministicContext circumstances = new DeterministicContext();
-        circumstances.setForQuery(0, SeededRandom.ofQuery(0, 0));
-        try (Connection connection = DatabaseCopies.open(file, pace);
-                SqlFunctions functions = SqlFunctions.on(connection, circumstances)) {
-            long rounds = new CommitGroupTable(connection).read().sequence();
+    private static long verifyHere(Path file, Throttle throttle) {
+        DeterministicContext context = new DeterministicContext();
+        context.setForQuery(0, SeededRandom.ofQuery(0, 0));
+        try (Connection connection = DatabaseCopies.open(file, throttle);
+                SqlFunctions functions = SqlFunctions.on(connection, context)) {
+            long groupCount = new CommitGroupTable(connection).read().sequence();
             try (Statement statement = connection.createStatement()) {
                 // Skip users' CHECK constraints: existing rows may violate them without the file being corrupt.
                 statement.execute("PRAGMA ignore_check_constraints = ON");
             }
             DatabaseCopies.checkTrees(connection);
-            return rounds;
+            return groupCount;
         } catch (SQLException e) {
             throw StorageException.of("verifying the database copy " + file, e);
         }
@@ -62,12 +62,12 @@ public final class SqlFile {
     }
 
     private static long detachHere(Path copy) throws IOException {
-        long rounds;
+        long groupCount;
         try (Connection connection = DatabaseCopies.openForChange(copy)) {
             CommitGroupTable table = new CommitGroupTable(connection);
             CommitGroupPosition position = table.read();
-            rounds = position.sequence();
-            table.write(new CommitGroupPosition(rounds, position.hash(), 0, 0));
+            groupCount = position.sequence();
+            table.write(new CommitGroupPosition(groupCount, position.hash(), 0, 0));
             try (Statement statement = connection.createStatement()) {
                 statement.executeUpdate("PRAGMA incremental_vacuum");
             }
@@ -75,6 +75,6 @@ public final class SqlFile {
             throw StorageException.of("preparing the backup of " + copy, e);
         }
         DatabaseCopies.sync(copy);
-        return rounds;
+        return groupCount;
     }
 }

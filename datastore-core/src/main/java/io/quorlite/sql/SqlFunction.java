@@ -32,23 +32,23 @@ final class SqlFunction extends Function {
 
     @Override
     protected void xFunc() throws SQLException {
-        Object answer;
+        Object value;
         try {
-            answer = body.evaluate(this);
+            value = body.evaluate(this);
         } catch (SqlFailure refused) {
             error(refused.getMessage());
             return;
         }
-        if (answer == null) {
+        if (value == null) {
             result();
-        } else if (answer instanceof Long number) {
+        } else if (value instanceof Long number) {
             result(number.longValue());
-        } else if (answer instanceof Double number) {
+        } else if (value instanceof Double number) {
             result(number.doubleValue());
-        } else if (answer instanceof byte[] blob) {
+        } else if (value instanceof byte[] blob) {
             result(blob);
         } else {
-            result((String) answer);
+            result((String) value);
         }
     }
 

@@ -43,8 +43,8 @@ final class SqlFunctions implements AutoCloseable {
      * Registers the functions on {@code connection}. The caller must close the returned object once the connection is
      * no longer used.
      */
-    static SqlFunctions on(Connection connection, DeterministicContext circumstances) throws SQLException {
-        SqlFunctions functions = new SqlFunctions(circumstances, new PlainSqlite());
+    static SqlFunctions on(Connection connection, DeterministicContext deterministicContext) throws SQLException {
+        SqlFunctions functions = new SqlFunctions(deterministicContext, new PlainSqlite());
         functions.addRandom(connection);
         functions.addTime(connection);
         functions.addMath(connection);
@@ -87,7 +87,7 @@ final class SqlFunctions implements AutoCloseable {
                     ALL_ENCODINGS);
         }
         for (String name : List.of("replicate", "padl", "padr", "padc")) {
-            add(connection, name, 2, ALL_ENCODINGS, call -> lengthened(name, call));
+            add(connection, name, 2, ALL_ENCODINGS, call -> repeatOrPad(name, call));
         }
     }
 
@@ -95,7 +95,7 @@ final class SqlFunctions implements AutoCloseable {
      * Implements the SQL functions {@code replicate}, {@code padl}, {@code padr} and {@code padc}, with a limit on the
      * result's size. sqlite-jdbc's native versions allocate any size, and overflow their buffer above 4 GiB.
      */
-    private @Nullable Object lengthened(String name, SqlFunction call) throws SQLException, SqlFailure {
+    private @Nullable Object repeatOrPad(String name, SqlFunction call) throws SQLException, SqlFailure {
         String text = call.text(0);
         if (text == null) {
             return null;
@@ -153,8 +153,8 @@ final class SqlFunctions implements AutoCloseable {
      * built-in does the same.
      */
     private Long random() {
-        long drawn = context.numbers().next();
-        return drawn < 0 ? -(drawn & Long.MAX_VALUE) : drawn;
+        long randomBits = context.numbers().next();
+        return randomBits < 0 ? -(randomBits & Long.MAX_VALUE) : randomBits;
     }
 
     private byte[] blob(long wanted) throws SqlFailure {
@@ -162,10 +162,10 @@ final class SqlFunctions implements AutoCloseable {
             throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, "randomblob() is limited to " + BLOB_BYTES_MAX + " bytes");
         }
         byte[] blob = new byte[(int) Math.max(1, wanted)];
-        long drawn = 0;
+        long randomBits = 0;
         for (int i = 0; i < blob.length; i++) {
-            drawn = i % Long.BYTES == 0 ? context.numbers().next() : drawn >>> Byte.SIZE;
-            blob[i] = (byte) drawn;
+            randomBits = i % Long.BYTES == 0 ? context.numbers().next() : randomBits >>> Byte.SIZE;
+            blob[i] = (byte) randomBits;
         }
         return blob;
     }

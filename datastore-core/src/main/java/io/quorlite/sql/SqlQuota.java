@@ -62,14 +62,14 @@ public final class SqlQuota {
      * Returns the limit for all temporary files together: the lesser of the quota and the free disk space, but at least
      * 16 MiB.
      */
-    long tempBytesMax(ApplySpace room) {
+    long tempBytesMax(ApplySpace space) {
         long quota = bytes;
         return Math.max(
                 TEMP_BYTES_MIN,
-                Math.min(quota == 0 ? TEMP_BYTES_MAX : quota, Math.min(TEMP_BYTES_MAX, room.freeBytes())));
+                Math.min(quota == 0 ? TEMP_BYTES_MAX : quota, Math.min(TEMP_BYTES_MAX, space.freeBytes())));
     }
 
-    WriteRejection refusal() {
+    WriteRejection rejection() {
         return new WriteRejection(
                 "the SQL databases have reached their quota of " + bytes
                         + " bytes; delete rows to free space within a database, then run VACUUM to release it to"

@@ -25,7 +25,7 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
      * The bytes of result rows that are read as soon as a query starts. Most results are smaller than this, so their
      * connection can return to the pool immediately.
      */
-    private static final long FIRST_BYTES = 1 << 20;
+    private static final long FIRST_PAGE_BYTES = 1 << 20;
 
     private final SQLiteConnection connection;
     private final DeterministicContext context = new DeterministicContext();
@@ -41,7 +41,7 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
     private long seed;
-    private SessionState memory = new SessionState(0, 0);
+    private SessionState sessionState = new SessionState(0, 0);
     private boolean running; // guarded by context
     private volatile boolean
             interruptRequested; // whether to interrupt the running query; written while synchronized on context
@@ -54,8 +54,8 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
         functions = SqlFunctions.on(connection, context);
         // Override these two functions to return the client session's values. The session's writes ran on the write
         // connection, so this connection's own values would be wrong.
-        Function.create(connection, "last_insert_rowid", new SqlFunction(call -> memory.lastRowid()), 0, 0);
-        Function.create(connection, "changes", new SqlFunction(call -> memory.changes()), 0, 0);
+        Function.create(connection, "last_insert_rowid", new SqlFunction(call -> sessionState.lastRowid()), 0, 0);
+        Function.create(connection, "changes", new SqlFunction(call -> sessionState.changes()), 0, 0);
         ReservedNames.createViews(connection);
         // Cancel with a progress handler, because sqlite3_interrupt would also abort the client's other open cursors.
         ProgressHandler.setHandler(connection, SqlWriter.PROGRESS_INSTRUCTIONS, new ProgressHandler() {
@@ -115,11 +115,11 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
      * Sets the state of the client session that borrows this connection.
      *
      * @param transactionSeed the seed of all random values in the session's transaction
-     * @param remembered the session's values of {@code last_insert_rowid()} and {@code changes()}
+     * @param restoredState the session's values of {@code last_insert_rowid()} and {@code changes()}
      */
-    void lendTo(long transactionSeed, SessionState remembered) {
+    void lendTo(long transactionSeed, SessionState restoredState) {
         seed = transactionSeed;
-        memory = remembered;
+        sessionState = restoredState;
     }
 
     /**
@@ -221,7 +221,7 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
             return null;
         }
         UnreadRows unread = new UnreadRows(this, traits, query.get(), nowMillis, numbers);
-        List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_BYTES);
+        List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_PAGE_BYTES);
         return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
 
@@ -265,24 +265,24 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     @Override
     public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
-        return onSafeStack(traits.sql(), () -> readWhole(traits, parameters, nowMillis, ordinal));
+        return onSafeStack(traits.sql(), () -> readBuffered(traits, parameters, nowMillis, ordinal));
     }
 
-    private SqlResult readWhole(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+    private SqlResult readBuffered(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
         statements.requireParameters(traits, parameters);
         if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
-        RowSink.Buffer answers = new RowSink.Buffer(limits.account());
+        RowSink.Buffer resultRows = new RowSink.Buffer(limits.account());
         run(traits, nowMillis, SeededRandom.ofQuery(seed, ordinal), () -> {
-            statements.run(traits.sql(), parameters, answers);
+            statements.run(traits.sql(), parameters, resultRows);
             return true;
         });
-        if (answers.isTooLarge()) {
+        if (resultRows.isTooLarge()) {
             throw RowSink.Buffer.tooLarge();
         }
-        return new SqlResult(answers.rows(), 0, memory.lastRowid());
+        return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
     }
 
     private SqlFailure failure(SqliteError error) {

@@ -74,13 +74,13 @@ final class SqlReaders implements AutoCloseable {
      */
     ReadConnection<SqlReader> borrow() throws SqlFailure {
         ReadConnection<SqlReader> taken = lend();
-        boolean sees = false;
+        boolean begun = false;
         try {
             taken.reader().beginRead(changes);
-            sees = true;
+            begun = true;
             return taken;
         } finally {
-            if (!sees) {
+            if (!begun) {
                 release(taken, false);
             }
         }

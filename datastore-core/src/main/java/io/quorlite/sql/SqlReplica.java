@@ -46,7 +46,7 @@ final class SqlReplica implements AutoCloseable {
     private @Nullable CommitGroup sealed;
     private @Nullable SqliteError commitError;
     private long overruledTerm;
-    private LongConsumer length = bytes -> {};
+    private LongConsumer sizeListener = bytes -> {};
 
     private SqlReplica(
             long id, SqliteDatabase<SqlReader> database, SqlWriter writer, Executor threads, Consumer<Throwable> fatal)
@@ -78,11 +78,11 @@ final class SqlReplica implements AutoCloseable {
     /**
      * Registers a listener for the database size.
      *
-     * @param told called with the total bytes of all pages: now, and after each commit before clients are notified
+     * @param listener called with the total bytes of all pages: now, and after each commit before clients are notified
      */
-    void setSizeListener(LongConsumer told) throws SQLException {
-        length = told;
-        told.accept(writer.bytes());
+    void setSizeListener(LongConsumer listener) throws SQLException {
+        sizeListener = listener;
+        listener.accept(writer.bytes());
     }
 
     /**
@@ -113,13 +113,13 @@ final class SqlReplica implements AutoCloseable {
     /**
      * Begins a commit group.
      *
-     * @param withoutKeys whether foreign keys are not enforced in it
+     * @param foreignKeysOff whether foreign keys are not enforced in it
      */
-    OpenCommitGroup begin(long timeMillis, boolean withoutKeys) throws SQLException {
+    OpenCommitGroup begin(long timeMillis, boolean foreignKeysOff) throws SQLException {
         if (openGroup != null) {
             throw new IllegalStateException("a commit group is already open");
         }
-        OpenCommitGroup begun = OpenCommitGroup.begin(writer, id, position, timeMillis, withoutKeys);
+        OpenCommitGroup begun = OpenCommitGroup.begin(writer, id, position, timeMillis, foreignKeysOff);
         openGroup = begun;
         return begun;
     }
@@ -160,8 +160,8 @@ final class SqlReplica implements AutoCloseable {
     }
 
     /** Returns whether a commit group was built on this database's current state, and so takes effect. */
-    boolean follows(CommitGroup round) {
-        return round.sequence() == position.sequence() + 1 && round.baseHash() == position.hash();
+    boolean follows(CommitGroup group) {
+        return group.sequence() == position.sequence() + 1 && group.baseHash() == position.hash();
     }
 
     /**
@@ -170,23 +170,23 @@ final class SqlReplica implements AutoCloseable {
      *
      * @throws DivergedException if the results differ from the leader's; the group is then rolled back
      */
-    ApplyResult applyCommitted(CommitGroup round, long index, long term) throws DivergedException {
-        return LargeStack.call(() -> apply(round, index, term));
+    ApplyResult applyCommitted(CommitGroup group, long index, long term) throws DivergedException {
+        return LargeStack.call(() -> apply(group, index, term));
     }
 
-    private ApplyResult apply(CommitGroup round, long index, long term) throws DivergedException {
+    private ApplyResult apply(CommitGroup group, long index, long term) throws DivergedException {
         commitError = null;
-        if (!follows(round)) {
+        if (!follows(group)) {
             return ApplyResult.STALE;
         }
-        boolean isOwn = sealed != null && sealed.isSame(round);
+        boolean isOwn = sealed != null && sealed.isSame(group);
         if (!isOwn) {
             undo();
-            run(round, term);
+            run(group, term);
         }
         openGroup = null;
         sealed = null;
-        commitError = commit(round, index, term);
+        commitError = commit(group, index, term);
         return isOwn ? ApplyResult.OWN : ApplyResult.OTHER;
     }
 
@@ -206,23 +206,23 @@ final class SqlReplica implements AutoCloseable {
         overruledTerm = term;
     }
 
-    private void run(CommitGroup round, long term) throws DivergedException {
+    private void run(CommitGroup group, long term) throws DivergedException {
         long hash = 0;
-        boolean roomless = false;
+        boolean diskFull = false;
         writer.setApplyingLog(true);
         try {
-            writer.begin(round.withoutKeys());
-            List<SqlTransaction> transactions = round.transactions();
-            hash = TransactionRun.all(writer, position.hash(), round.timeMillis(), transactions);
+            writer.begin(group.foreignKeysOff());
+            List<SqlTransaction> transactions = group.transactions();
+            hash = TransactionRun.all(writer, position.hash(), group.timeMillis(), transactions);
             writer.schemaChanged();
-            if (hash == round.resultHash() || (term == overruledTerm && !writer.isEnding())) {
+            if (hash == group.resultHash() || (term == overruledTerm && !writer.isEnding())) {
                 return;
             }
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             boolean ended = error.isInterrupt() && writer.isEnding();
-            roomless = error.isFull() || error.isInterrupt() && !ended && writer.isDiskFull();
-            if (error.isMachineSpecific() && !ended && !roomless) {
+            diskFull = error.isFull() || error.isInterrupt() && !ended && writer.isDiskFull();
+            if (error.isMachineSpecific() && !ended && !diskFull) {
                 throw StorageException.of("applying a commit group", e);
             }
             hash = 0; // no result: a constraint failed that had passed on the leader, or the database is closing
@@ -233,12 +233,12 @@ final class SqlReplica implements AutoCloseable {
         if (writer.isEnding()) {
             throw new ClosingException();
         }
-        if (roomless) {
-            var unusedWhereReadersGoOn =
+        if (diskFull) {
+            var unused =
                     checkpointer.truncateWal(); // the rolled-back pages still take space in the WAL file
             throw new DiskFullException();
         }
-        throw new DivergedException(id, new ResultDifference(round.sequence(), term, round.resultHash(), hash));
+        throw new DivergedException(id, new ResultDifference(group.sequence(), term, group.resultHash(), hash));
     }
 
     /**
@@ -265,29 +265,29 @@ final class SqlReplica implements AutoCloseable {
         }
     }
 
-    private @Nullable SqliteError commit(CommitGroup round, long index, long term) {
-        CommitGroupPosition reached = position.next(round.resultHash(), index, term);
-        SqliteError refused = null;
+    private @Nullable SqliteError commit(CommitGroup group, long index, long term) {
+        CommitGroupPosition reached = position.next(group.resultHash(), index, term);
+        SqliteError commitFailure = null;
         try {
             try {
                 writer.write(reached);
                 // measure before the commit; afterwards the query would need a transaction of its own
                 long bytes = writer.bytes();
                 writer.commit();
-                length.accept(bytes);
+                sizeListener.accept(bytes);
             } catch (SQLException e) {
-                refused = SqliteError.of(e);
-                if (refused.isMachineSpecific()) {
+                commitFailure = SqliteError.of(e);
+                if (commitFailure.isMachineSpecific()) {
                     throw e;
                 }
-                reached = skip(round, refused, index, term);
+                reached = skip(group, commitFailure, index, term);
             }
         } catch (SQLException e) {
             throw StorageException.of("committing a commit group", e);
         }
         position = reached;
         committed();
-        return refused;
+        return commitFailure;
     }
 
     /** Reports a commit's estimated size to the checkpointer, which starts a checkpoint once enough has accumulated. */
@@ -314,11 +314,11 @@ final class SqlReplica implements AutoCloseable {
      * Rolls back a commit group whose SQLite COMMIT failed deterministically, for example on a deferred constraint, and
      * records the group as applied without changes. Returns the new position, whose hash includes the error code.
      */
-    private CommitGroupPosition skip(CommitGroup round, SqliteError refused, long index, long term)
+    private CommitGroupPosition skip(CommitGroup group, SqliteError commitFailure, long index, long term)
             throws SQLException {
         writer.rollback();
-        ResultHash hash = new ResultHash(round.baseHash());
-        hash.ended(refused.code(), 0);
+        ResultHash hash = new ResultHash(group.baseHash());
+        hash.ended(commitFailure.code(), 0);
         CommitGroupPosition reached = position.next(hash.value(), index, term);
         writer.begin();
         writer.write(reached);

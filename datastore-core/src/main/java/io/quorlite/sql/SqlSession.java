@@ -34,13 +34,13 @@ final class SqlSession implements AutoCloseable {
 
     private SessionMemory.Account account = SessionMemory.unlimited();
     private final ClientHistory history = new ClientHistory();
-    private SessionState memory = new SessionState(0, 0);
+    private SessionState sessionState = new SessionState(0, 0);
     private @Nullable TransactionTranscript transcript; // null outside a transaction
     private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
     private long readSequence = ScheduledTransaction.NO_SEQUENCE;
     private boolean readOnly;
     private boolean foreignKeysOff;
-    private boolean whole;
+    private boolean bufferResults;
     // the SQL string last charged to the memory account; repeating it costs nothing more
     private String chargedSql = "";
     private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
@@ -102,14 +102,14 @@ final class SqlSession implements AutoCloseable {
      * Sets whether results are buffered completely instead of streamed, as needed if the transaction ends before the
      * client reads them.
      */
-    void setBufferResults(boolean atOnce) {
-        whole = atOnce;
+    void setBufferResults(boolean buffer) {
+        bufferResults = buffer;
     }
 
     /** Sets whether the client receives the rowids that it inserts in the open transaction. The default is true. */
-    void setReturnRowids(boolean told) {
+    void setReturnRowids(boolean returnRowids) {
         if (transcript != null) {
-            transcript.setReturnRowids(told);
+            transcript.setReturnRowids(returnRowids);
         }
     }
 
@@ -136,11 +136,11 @@ final class SqlSession implements AutoCloseable {
             return snapshot(open).reader().describe(sql);
         }
         waits.run(barrier::await);
-        ReadConnection<SqlReader> taken = take(new TransactionTranscript(0, memory, account));
+        ReadConnection<SqlReader> taken = take(new TransactionTranscript(0, sessionState, account));
         try {
             return taken.reader().describe(sql);
         } finally {
-            giveBack(taken);
+            releaseReader(taken);
         }
     }
 
@@ -182,7 +182,7 @@ final class SqlSession implements AutoCloseable {
     }
 
     private List<SqlResult> nothing() {
-        return List.of(new SqlResult(null, 0, memory.lastRowid()));
+        return List.of(new SqlResult(null, 0, sessionState.lastRowid()));
     }
 
     private List<SqlResult> run(String sql, String verb, List<List<SqlValue>> parameterSets) throws SqlFailure {
@@ -194,7 +194,7 @@ final class SqlSession implements AutoCloseable {
             chargeStatement(sql, parameterSets);
         }
         List<SqlResult> results = run(open, sql, verb, parameterSets);
-        if (savepoints != null && SAVEPOINT.contains(verb) && savepoints.end(verb, sql)) {
+        if (savepoints != null && SAVEPOINT.contains(verb) && savepoints.recordAndIsFinished(verb, sql)) {
             commit();
         }
         return results;
@@ -263,7 +263,7 @@ final class SqlSession implements AutoCloseable {
         } catch (SqlFailure failure) {
             ScheduledTransaction writing = turn;
             if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
-                memory = writing.memory();
+                sessionState = writing.sessionState();
                 clearTransaction();
             } else if (endsTransaction(failure)) {
                 clearTransaction();
@@ -286,7 +286,7 @@ final class SqlSession implements AutoCloseable {
             StatementTraits traits,
             List<List<SqlValue>> parameterSets)
             throws SqlFailure {
-        return readOnly && !whole && traits.role() == StatementTraits.Role.QUERY
+        return readOnly && !bufferResults && traits.role() == StatementTraits.Role.QUERY
                 ? query(reader, traits, parameterSets)
                 : ask(open, reader, sql, traits, parameterSets);
     }
@@ -300,7 +300,7 @@ final class SqlSession implements AutoCloseable {
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         for (List<SqlValue> parameters : parameterSets) {
-            results.add(open.ask(reader, sql, parameters, millis.getAsLong()));
+            results.add(open.executeAndRecord(reader, sql, parameters, millis.getAsLong()));
             if (traits.role() == StatementTraits.Role.SAVEPOINT) {
                 readSequence =
                         ScheduledTransaction
@@ -319,7 +319,7 @@ final class SqlSession implements AutoCloseable {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         for (List<SqlValue> parameters : parameterSets) {
             SqlRows rows = reader.query(traits, parameters, millis.getAsLong(), queries++);
-            results.add(new SqlResult(rows, 0, memory.lastRowid()));
+            results.add(new SqlResult(rows, 0, sessionState.lastRowid()));
             if (rows != null && rows.unread() != null) {
                 unread.removeIf(UnreadRows::isClosed);
                 unread.add(rows.unread());
@@ -349,15 +349,15 @@ final class SqlSession implements AutoCloseable {
         return taken;
     }
 
-    private ReadConnection<SqlReader> take(TransactionTranscript asking) throws SqlFailure {
+    private ReadConnection<SqlReader> take(TransactionTranscript current) throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.borrow();
-        taken.reader().lendTo(asking.seed(), asking.memory());
+        taken.reader().lendTo(current.seed(), current.sessionState());
         taken.reader().limits().setAccount(account);
         ask(taken.reader());
         return taken;
     }
 
-    private void giveBack(ReadConnection<SqlReader> taken) {
+    private void releaseReader(ReadConnection<SqlReader> taken) {
         ask(null);
         readers.release(taken);
     }
@@ -380,15 +380,15 @@ final class SqlSession implements AutoCloseable {
     private ScheduledTransaction write(TransactionTranscript open) throws SqlFailure {
         requireWritable();
         ScheduledTransaction taken = turn(open);
-        taken.follow(history);
+        taken.setClientHistory(history);
         taken.readSequence = readSequence;
         turn = taken;
         endSnapshot();
         return taken;
     }
 
-    private ScheduledTransaction turn(TransactionTranscript asking) {
-        ScheduledTransaction taken = leader.newTransaction(asking, foreignKeysOff);
+    private ScheduledTransaction turn(TransactionTranscript current) {
+        ScheduledTransaction taken = leader.newTransaction(current, foreignKeysOff);
         taken.barrier = () -> waits.run(barrier::await);
         return taken;
     }
@@ -399,18 +399,18 @@ final class SqlSession implements AutoCloseable {
             snapshot = null;
             unread.forEach(UnreadRows::close);
             unread.clear();
-            giveBack(taken);
+            releaseReader(taken);
         }
     }
 
     private List<SqlResult> runAutoCommit(String sql, String verb, List<List<SqlValue>> parameterSets)
             throws SqlFailure {
-        TransactionTranscript only = new TransactionTranscript(seeds.getAsLong(), memory, account);
+        TransactionTranscript only = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
         if (mayRead(verb)) {
             waits.run(barrier::await);
-            List<SqlResult> answer = queryAutoCommit(only, sql, parameterSets);
-            if (answer != null) {
-                return answer;
+            List<SqlResult> queryResults = queryAutoCommit(only, sql, parameterSets);
+            if (queryResults != null) {
+                return queryResults;
             }
         }
         requireWritable();
@@ -419,7 +419,7 @@ final class SqlSession implements AutoCloseable {
         try {
             return leader.executeAndCommit(writing, sql, parameterSets);
         } finally {
-            memory = writing.memory();
+            sessionState = writing.sessionState();
             turn = null;
         }
     }
@@ -447,7 +447,7 @@ final class SqlSession implements AutoCloseable {
                 rest.whenClosed(readers.keep(taken));
                 kept = true;
             }
-            return List.of(new SqlResult(rows, 0, memory.lastRowid()));
+            return List.of(new SqlResult(rows, 0, sessionState.lastRowid()));
         } finally {
             if (kept) {
                 ask(null);
@@ -455,7 +455,7 @@ final class SqlSession implements AutoCloseable {
                 if (rest != null) {
                     rest.close();
                 }
-                giveBack(taken);
+                releaseReader(taken);
             }
         }
     }
@@ -469,7 +469,7 @@ final class SqlSession implements AutoCloseable {
         if (transcript != null) {
             throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
         }
-        TransactionTranscript open = new TransactionTranscript(seeds.getAsLong(), memory, account);
+        TransactionTranscript open = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
         transcript = open;
         readSequence = ScheduledTransaction.NO_SEQUENCE;
         if (immediate) {
@@ -494,7 +494,7 @@ final class SqlSession implements AutoCloseable {
         try {
             if (writing != null) {
                 leader.commit(writing);
-                memory = writing.memory();
+                sessionState = writing.sessionState();
             }
         } finally {
             clearTransaction();

@@ -47,7 +47,7 @@ final class SqlWriter implements AutoCloseable {
      * Restoring a value n requires changing n rows of a temporary table, and SQL code mostly only tests the value for
      * zero.
      */
-    private static final long CHANGES_RECALLED_MAX = 1_000_000;
+    private static final long RESTORED_CHANGES_MAX = 1_000_000;
 
     private final SQLiteConnection connection;
     private final DeterministicContext context = new DeterministicContext();
@@ -62,7 +62,7 @@ final class SqlWriter implements AutoCloseable {
     private final long pageBytes;
     private @Nullable Boolean deferredKeys; // null if the schema may have changed
     private boolean schemaChanges; // the open transaction may have changed the schema
-    private boolean keys = true;
+    private boolean foreignKeysOn = true;
     private volatile boolean discarding;
     private long begunNanos; // start of the client's statement
     private boolean interruptible; // written by the write lock's holder, synchronized on context
@@ -146,12 +146,12 @@ final class SqlWriter implements AutoCloseable {
     /**
      * Begins a write transaction.
      *
-     * @param withoutKeys whether foreign key checks and actions are disabled in it
+     * @param foreignKeysOff whether foreign key checks and actions are disabled in it
      */
-    void begin(boolean withoutKeys) throws SQLException {
-        if (withoutKeys == keys) {
-            execute(connection, "PRAGMA foreign_keys = " + (withoutKeys ? "OFF" : "ON"));
-            keys = !withoutKeys;
+    void begin(boolean foreignKeysOff) throws SQLException {
+        if (foreignKeysOff == foreignKeysOn) {
+            execute(connection, "PRAGMA foreign_keys = " + (foreignKeysOff ? "OFF" : "ON"));
+            foreignKeysOn = !foreignKeysOff;
             classifier.schemaChanged(); // foreign key checks are compiled into the statements
         }
         begin();
@@ -221,11 +221,11 @@ final class SqlWriter implements AutoCloseable {
     }
 
     /** Runs a statement to completion with one set of parameters. */
-    void run(String sql, List<SqlValue> parameters, RowSink answers) throws SQLException {
+    void run(String sql, List<SqlValue> parameters, RowSink sink) throws SQLException {
         if (sql.equals(StatementClassifier.VACUUM)) {
             execute(connection, sql); // run as a query, it would free only one page for each row fetched
         } else {
-            statements.run(sql, parameters, answers);
+            statements.run(sql, parameters, sink);
         }
     }
 
@@ -270,20 +270,20 @@ final class SqlWriter implements AutoCloseable {
      * SQLite has no API for that, so rows are inserted into and deleted from hidden temporary tables. Does nothing if
      * {@code memory} is null.
      */
-    void restoreSessionState(SqlStatement.@Nullable SessionState memory) throws SQLException {
-        if (memory == null) {
+    void restoreSessionState(SqlStatement.@Nullable SessionState sessionState) throws SQLException {
+        if (sessionState == null) {
             return;
         }
         run("DELETE FROM " + INSERTED, List.of(), RowSink.DISCARD);
-        if (memory.changes() > 0) {
-            List<SqlValue> rows = List.of(new SqlValue.Int(Math.min(memory.changes(), CHANGES_RECALLED_MAX)));
+        if (sessionState.changes() > 0) {
+            List<SqlValue> rows = List.of(new SqlValue.Int(Math.min(sessionState.changes(), RESTORED_CHANGES_MAX)));
             run(
                     "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)" + " INSERT INTO "
                             + CHANGED + " SELECT i FROM n",
                     rows,
                     RowSink.DISCARD);
         }
-        List<SqlValue> last = List.of(new SqlValue.Int(memory.lastRowid()));
+        List<SqlValue> last = List.of(new SqlValue.Int(sessionState.lastRowid()));
         run("INSERT INTO " + INSERTED + "(rowid) VALUES (?)", last, RowSink.DISCARD);
         run("DELETE FROM " + CHANGED, List.of(), RowSink.DISCARD);
     }
@@ -297,15 +297,15 @@ final class SqlWriter implements AutoCloseable {
             @Override
             protected int progress() {
                 boolean tooLong = interruptible && System.nanoTime() - begunNanos > nanos;
-                return tooLong || interruptible && isRefused() || applyingLog && (ending || isDiskFull()) ? 1 : 0;
+                return tooLong || interruptible && isWriteRejected() || applyingLog && (ending || isDiskFull()) ? 1 : 0;
             }
         });
     }
 
-    private boolean isRefused() {
-        Supplier<@Nullable WriteRejection> asked = growing;
-        if (asked != null && refusal == null) {
-            refusal = asked.get();
+    private boolean isWriteRejected() {
+        Supplier<@Nullable WriteRejection> rejectionCheck = growing;
+        if (rejectionCheck != null && refusal == null) {
+            refusal = rejectionCheck.get();
         }
         return refusal != null;
     }
@@ -318,13 +318,13 @@ final class SqlWriter implements AutoCloseable {
     /**
      * Starts or ends the free space and quota checks for a client's statement that may grow the database.
      *
-     * @param asked polled while the statement runs; if it returns a reason to reject writes, the statement is aborted.
+     * @param rejectionCheck polled while the statement runs; if it returns a reason to reject writes, the statement is aborted.
      *     Null ends the checks.
      */
-    void setGrowing(@Nullable Supplier<@Nullable WriteRejection> asked) {
-        growing = asked;
+    void setGrowing(@Nullable Supplier<@Nullable WriteRejection> rejectionCheck) {
+        growing = rejectionCheck;
         refusal = null;
-        if (asked == null) {
+        if (rejectionCheck == null) {
             liftFileLimit();
         } else if (fileLimit != null) {
             fileLimit.setForClient();
@@ -349,16 +349,16 @@ final class SqlWriter implements AutoCloseable {
             return null;
         }
         // report a full disk in preference to the quota
-        return isRefused() || fileLimit == null ? refusal : fileLimit.refusal();
+        return isWriteRejected() || fileLimit == null ? refusal : fileLimit.quotaRejection();
     }
 
     /**
      * Sets whether the following statements come from a committed log entry instead of a client. Such statements are
      * aborted if the database closes or the disk is full, which is safe because the entry can be applied again later.
      */
-    void setApplyingLog(boolean again) {
-        applyingLog = again;
-        if (!again) {
+    void setApplyingLog(boolean applying) {
+        applyingLog = applying;
+        if (!applying) {
             liftFileLimit();
         } else if (fileLimit != null) {
             fileLimit.setForLog();

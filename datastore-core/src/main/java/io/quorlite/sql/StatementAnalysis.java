@@ -72,12 +72,12 @@ final class StatementAnalysis {
      * A location that holds a value in SQLite's bytecode: a register, or a column of a cursor. {@code program}
      * distinguishes the statement's bytecode from that of each of its triggers.
      */
-    private record Place(int program, int cursor, int index) {}
+    private record ValueLocation(int program, int cursor, int index) {}
 
     private static final int NO_CURSOR = -1;
 
-    private final Set<Place> computed = new HashSet<>();
-    private final Map<Place, Place> firstCopies = new HashMap<>();
+    private final Set<ValueLocation> computed = new HashSet<>();
+    private final Map<ValueLocation, ValueLocation> firstCopies = new HashMap<>();
     private int programs;
     private boolean setsRowid;
     private boolean updatesRows;
@@ -90,7 +90,7 @@ final class StatementAnalysis {
     private boolean vacuum;
     private boolean vacuumInto;
     private @Nullable String savepoint;
-    private StatementTraits.@Nullable Role ends;
+    private StatementTraits.@Nullable Role transactionRole;
     private final Set<String> functions = new TreeSet<>();
     private final Set<String> pureFunctions = new TreeSet<>();
 
@@ -137,7 +137,7 @@ final class StatementAnalysis {
             case "LoadAnalysis", "ParseSchema", "Expire" -> changesSchema = true;
             case "Savepoint" -> savepoint = p4;
             case "AutoCommit" ->
-                ends = p1 == 0
+                transactionRole = p1 == 0
                         ? StatementTraits.Role.BEGIN
                         : p2 == 0 ? StatementTraits.Role.COMMIT : StatementTraits.Role.ROLLBACK;
             case "Vacuum" -> {
@@ -158,7 +158,7 @@ final class StatementAnalysis {
             case "Concat" -> computed.add(register(instruction.getInt(5)));
             case "Column", "VColumn" ->
                 copied(
-                        new Place(programs, instruction.getInt(3), instruction.getInt(4)),
+                        new ValueLocation(programs, instruction.getInt(3), instruction.getInt(4)),
                         register(instruction.getInt(5)));
             case "Copy" -> {
                 for (int i = instruction.getInt(5); i >= 0; i--) {
@@ -169,15 +169,15 @@ final class StatementAnalysis {
         }
     }
 
-    private Place register(int index) {
-        return new Place(programs, NO_CURSOR, index);
+    private ValueLocation register(int index) {
+        return new ValueLocation(programs, NO_CURSOR, index);
     }
 
     /**
      * Records a bytecode instruction that copies a value, for {@link #computedValues}. The first copy of each value is
      * not counted, because one copy of every column takes no more memory than the row itself.
      */
-    private void copied(Place from, Place to) {
+    private void copied(ValueLocation from, ValueLocation to) {
         if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
             computed.add(to);
         }
@@ -252,7 +252,7 @@ final class StatementAnalysis {
      * otherwise null.
      */
     StatementTraits.@Nullable Role transactionRole() {
-        return ends;
+        return transactionRole;
     }
 
     /** Returns whether the statement calls the function, directly or through a trigger, view, index or constraint. */

@@ -100,7 +100,7 @@ final class StatementClassifier {
             return StatementTraits.of(Role.NOTHING, sql);
         }
         ReservedNames.reject(sql);
-        if (words.get(0).equalsIgnoreCase("ANALYZE") && isOfAll(words)) {
+        if (words.get(0).equalsIgnoreCase("ANALYZE") && analyzesAllTables(words)) {
             return StatementTraits.of(Role.ANALYZE_ALL, sql);
         }
         try {
@@ -143,7 +143,7 @@ final class StatementClassifier {
         }
     }
 
-    private static boolean isOfAll(List<String> words) {
+    private static boolean analyzesAllTables(List<String> words) {
         return words.size() == 1
                 || words.get(1).equals(";")
                 || words.size() == 2 && SqlTokens.unquoted(words.get(1)).equalsIgnoreCase("main");
@@ -169,18 +169,18 @@ final class StatementClassifier {
                         SqlWriter.VALUE_BYTES_MAX);
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
-                String question = "PRAGMA " + pragma.name();
-                if (!pragma.isIgnoredSetting() && !pragma.matches(queryValue(question))) {
+                String query = "PRAGMA " + pragma.name();
+                if (!pragma.isIgnoredSetting() && !pragma.matches(queryValue(query))) {
                     throw pragma.refusal();
                 }
                 // Only journal_mode returns its value when it is assigned.
-                yield StatementTraits.of(pragma.name().equals("journal_mode") ? Role.QUERY : Role.NOTHING, question);
+                yield StatementTraits.of(pragma.name().equals("journal_mode") ? Role.QUERY : Role.NOTHING, query);
             }
         };
     }
 
-    private Object queryValue(String question) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(question);
+    private Object queryValue(String query) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(query);
                 ResultSet row = statement.executeQuery()) {
             return row.next() ? row.getString(1) : "";
         }

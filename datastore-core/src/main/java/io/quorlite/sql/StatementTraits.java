@@ -4,11 +4,11 @@ package io.quorlite.sql;
  * The properties of an SQL statement, as determined by {@link StatementClassifier}.
  *
  * @param sql the SQL to run, which for a few statements is a rewrite of the client's
- * @param counts whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE}
+ * @param countsChanges whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE}
  *     do
- * @param timeless the date functions that must not read the current time in this statement, as a mask of
+ * @param clockFreeFunctions the date functions that must not read the current time in this statement, as a mask of
  *     {@link TimeFunction#bit}s
- * @param asksSession whether it calls {@code last_insert_rowid()} or {@code changes()}
+ * @param readsSessionState whether it calls {@code last_insert_rowid()} or {@code changes()}
  * @param rowid its effect on {@code last_insert_rowid()}
  * @param mayFailHalfway whether it can fail and still keep earlier row changes, as with {@code OR FAIL}
  * @param changesSchema whether it can change the meaning or the plan of later statements
@@ -20,9 +20,9 @@ package io.quorlite.sql;
 record StatementTraits(
         Role role,
         String sql,
-        boolean counts,
-        int timeless,
-        boolean asksSession,
+        boolean countsChanges,
+        int clockFreeFunctions,
+        boolean readsSessionState,
         Rowid rowid,
         boolean mayFailHalfway,
         boolean changesSchema,
@@ -68,9 +68,9 @@ record StatementTraits(
         return new StatementTraits(
                 role,
                 text,
-                counts,
-                timeless,
-                asksSession,
+                countsChanges,
+                clockFreeFunctions,
+                readsSessionState,
                 rowid,
                 mayFailHalfway,
                 changesSchema,

@@ -17,11 +17,11 @@ final class TimeFunctions {
     private static final DateTimeFormatter SQLITE =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final DeterministicContext circumstances;
+    private final DeterministicContext context;
     private final PlainSqlite sqlite;
 
-    TimeFunctions(DeterministicContext circumstances, PlainSqlite sqlite) {
-        this.circumstances = circumstances;
+    TimeFunctions(DeterministicContext context, PlainSqlite sqlite) {
+        this.context = context;
         this.sqlite = sqlite;
     }
 
@@ -62,7 +62,7 @@ final class TimeFunctions {
     }
 
     private String now(TimeFunction function) throws SqlFailure {
-        if (circumstances.isTimeless(function)) {
+        if (context.isTimeless(function)) {
             throw SqlFailure.refused("non-deterministic use of " + function.sqlName()
                     + "() in an index, a CHECK constraint or a generated column");
         }
@@ -70,11 +70,11 @@ final class TimeFunctions {
     }
 
     private String text() {
-        return SQLITE.format(Instant.ofEpochMilli(circumstances.timeMillis()));
+        return SQLITE.format(Instant.ofEpochMilli(context.timeMillis()));
     }
 
     private void rejectLocalTime(@Nullable Object modifier) throws SqlFailure {
-        if (circumstances.isReplicated()
+        if (context.isReplicated()
                 && modifier instanceof String text
                 && (text.equalsIgnoreCase("localtime") || text.equalsIgnoreCase("utc"))) {
             throw SqlFailure.refused("the '" + text.toLowerCase(Locale.ROOT)

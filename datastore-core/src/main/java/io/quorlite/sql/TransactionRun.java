@@ -32,10 +32,10 @@ final class TransactionRun {
      * @param baseHash the hash of all earlier results
      */
     static TransactionRun begin(
-            SqlWriter writer, long baseHash, long seed, long roundMillis, List<SqlStatement> statements)
+            SqlWriter writer, long baseHash, long seed, long groupMillis, List<SqlStatement> statements)
             throws SQLException {
         writer.savepoint();
-        TransactionRun run = new TransactionRun(writer, baseHash, seed, roundMillis);
+        TransactionRun run = new TransactionRun(writer, baseHash, seed, groupMillis);
         for (SqlStatement statement : statements) {
             run.run(statement, RowSink.DISCARD);
         }
@@ -43,11 +43,11 @@ final class TransactionRun {
     }
 
     /** Runs complete transactions in order, and returns the result hash after the last one. */
-    static long all(SqlWriter writer, long baseHash, long roundMillis, List<SqlTransaction> transactions)
+    static long all(SqlWriter writer, long baseHash, long groupMillis, List<SqlTransaction> transactions)
             throws SQLException {
         long hash = baseHash;
         for (SqlTransaction transaction : transactions) {
-            hash = begin(writer, hash, transaction.seed(), roundMillis, transaction.statements())
+            hash = begin(writer, hash, transaction.seed(), groupMillis, transaction.statements())
                     .hash();
             writer.release();
         }
@@ -75,19 +75,19 @@ final class TransactionRun {
      * @throws SQLException if it fails for a reason specific to this machine, such as an I/O error, which leaves its
      *     effects unknown
      */
-    Outcome run(SqlStatement statement, RowSink answers) throws SQLException {
+    Outcome run(SqlStatement statement, RowSink sink) throws SQLException {
         SeededRandom numbers = SeededRandom.ofStatement(seed, statements++);
-        writer.restoreSessionState(statement.memory());
-        writer.context().setForReplicated(groupMillis + statement.delayMillis(), numbers, statement.timeless());
-        Outcome ended = ended(statement, new HashingRowSink(hash, answers));
+        writer.restoreSessionState(statement.sessionState());
+        writer.context().setForReplicated(groupMillis + statement.delayMillis(), numbers, statement.clockFreeFunctions());
+        Outcome ended = ended(statement, new HashingRowSink(hash, sink));
         hash.ended(ended.error() == null ? 0 : ended.error().code(), ended.changes());
         return ended;
     }
 
-    private Outcome ended(SqlStatement statement, RowSink answers) throws SQLException {
+    private Outcome ended(SqlStatement statement, RowSink sink) throws SQLException {
         try {
-            writer.run(statement.text(), statement.parameters(), answers);
-            return new Outcome(statement.counts() ? writer.changes() : 0, null, false);
+            writer.run(statement.text(), statement.parameters(), sink);
+            return new Outcome(statement.countsChanges() ? writer.changes() : 0, null, false);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachineSpecific()) {

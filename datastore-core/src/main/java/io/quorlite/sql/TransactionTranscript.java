@@ -22,7 +22,7 @@ final class TransactionTranscript {
     private record RecordedStatement(String sql, List<SqlValue> parameters, long timeMillis, boolean rowids) {}
 
     private final long seed;
-    private final SessionState memory;
+    private final SessionState sessionState;
     private final SessionMemory.Account account;
     private final List<RecordedStatement> statements = new ArrayList<>();
     private final ResultHash resultHash = new ResultHash(0);
@@ -33,10 +33,10 @@ final class TransactionTranscript {
      * Creates an empty transcript with no memory limit.
      *
      * @param seed the seed of all random values in the transaction
-     * @param memory the session's {@code last_insert_rowid()} and {@code changes()} at the start
+     * @param sessionState the session's {@code last_insert_rowid()} and {@code changes()} at the start
      */
-    TransactionTranscript(long seed, SessionState memory) {
-        this(seed, memory, SessionMemory.unlimited());
+    TransactionTranscript(long seed, SessionState sessionState) {
+        this(seed, sessionState, SessionMemory.unlimited());
     }
 
     /**
@@ -44,10 +44,10 @@ final class TransactionTranscript {
      *
      * @param account charged for the transaction's statements and results
      */
-    TransactionTranscript(long seed, SessionState memory, SessionMemory.Account account) {
+    TransactionTranscript(long seed, SessionState sessionState, SessionMemory.Account account) {
         this.account = account;
         this.seed = seed;
-        this.memory = memory;
+        this.sessionState = sessionState;
     }
 
     SessionMemory.Account account() {
@@ -63,16 +63,16 @@ final class TransactionTranscript {
         return seed;
     }
 
-    SessionState memory() {
-        return memory;
+    SessionState sessionState() {
+        return sessionState;
     }
 
     /**
      * Sets whether the client receives {@link SqlResult#lastRowid} for the following statements. If not, rowids are
      * left out of the result hash, so a replay that assigns different rowids causes no conflict.
      */
-    void setReturnRowids(boolean told) {
-        rowids = told;
+    void setReturnRowids(boolean returnRowids) {
+        rowids = returnRowids;
     }
 
     boolean returnsRowids() {
@@ -81,8 +81,8 @@ final class TransactionTranscript {
 
     /** Returns whether {@code test} holds for every SQL string that {@link #replay} would run. */
     boolean allMatch(Predicate<String> test) {
-        for (RecordedStatement question : statements) {
-            if (!test.test(question.sql)) {
+        for (RecordedStatement statement : statements) {
+            if (!test.test(statement.sql)) {
                 return false;
             }
         }
@@ -111,12 +111,12 @@ final class TransactionTranscript {
      * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation, are
      * not recorded: they change nothing and would not recur in a replay.
      */
-    SqlResult ask(StatementExecutor answering, String sql, List<SqlValue> parameters, long timeMillis)
+    SqlResult executeAndRecord(StatementExecutor executor, String sql, List<SqlValue> parameters, long timeMillis)
             throws SqlFailure {
         SqlResult result;
         try {
             // Look up the statement's traits on every execution, because the schema may have changed.
-            result = answering.execute(answering.traits(sql), parameters, timeMillis, statements.size());
+            result = executor.execute(executor.traits(sql), parameters, timeMillis, statements.size());
         } catch (SqlFailure failure) {
             if (failure.kind() == SqlFailure.Kind.STATEMENT) {
                 add(new RecordedStatement(sql, parameters, timeMillis, rowids));
@@ -135,16 +135,16 @@ final class TransactionTranscript {
         return result;
     }
 
-    private void add(RecordedStatement question) {
+    private void add(RecordedStatement statement) {
         bytes += STATEMENT_OVERHEAD_BYTES;
-        for (SqlValue parameter : question.parameters) {
+        for (SqlValue parameter : statement.parameters) {
             bytes += parameter.bytes();
         }
-        if (statements.isEmpty() || !question.sql.equals(statements.get(statements.size() - 1).sql)) {
-            bytes += SqlStatement.textBytes(question.sql);
+        if (statements.isEmpty() || !statement.sql.equals(statements.get(statements.size() - 1).sql)) {
+            bytes += SqlStatement.textBytes(statement.sql);
         }
         if (isComplete()) {
-            statements.add(question);
+            statements.add(statement);
         }
     }
 
@@ -153,13 +153,13 @@ final class TransactionTranscript {
      *
      * @throws SqlFailure a conflict, if the results differ from the original ones
      */
-    void replay(StatementExecutor answering) throws SqlFailure {
-        TransactionTranscript again = new TransactionTranscript(seed, memory);
-        for (RecordedStatement question : statements) {
-            again.setReturnRowids(question.rowids);
+    void replay(StatementExecutor executor) throws SqlFailure {
+        TransactionTranscript replayed = new TransactionTranscript(seed, sessionState);
+        for (RecordedStatement statement : statements) {
+            replayed.setReturnRowids(statement.rowids);
             long usedBytes = account.usedBytes();
             try {
-                again.ask(answering, question.sql, question.parameters, question.timeMillis);
+                replayed.executeAndRecord(executor, statement.sql, statement.parameters, statement.timeMillis);
             } catch (SqlFailure failure) {
                 switch (failure.kind()) {
                     case STATEMENT -> {} // recorded in the hash, as in the original run
@@ -176,7 +176,7 @@ final class TransactionTranscript {
                 account.settle(usedBytes);
             }
         }
-        if (!isComplete() || again.resultHash.value() != resultHash.value()) {
+        if (!isComplete() || replayed.resultHash.value() != resultHash.value()) {
             throw changed();
         }
     }

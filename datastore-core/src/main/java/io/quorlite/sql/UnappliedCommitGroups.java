@@ -38,7 +38,7 @@ final class UnappliedCommitGroups implements AutoCloseable {
      *
      * @param bytes its approximate heap size
      */
-    record Entry(CommitGroup round, long bytes, long index, long term) {}
+    record Entry(CommitGroup group, long bytes, long index, long term) {}
 
     private final CommitGroupFile file;
     private final LongSupplier diskBytes;

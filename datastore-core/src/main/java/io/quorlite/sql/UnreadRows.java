@@ -14,7 +14,7 @@ final class UnreadRows {
     private final SqlReader reader;
     private final StatementTraits traits;
     private final PreparedStatements.Open query;
-    private final long askedMillis;
+    private final long startMillis;
     private final SeededRandom numbers;
     private @Nullable Object @Nullable [] next; // read one row ahead, to recognize the last page
     private Runnable whenClosed = () -> {};
@@ -25,18 +25,18 @@ final class UnreadRows {
      * Wraps a running query.
      *
      * @param query a query that was started on {@code reader}
-     * @param askedMillis the query's start time, which date and time functions use for all its rows
+     * @param startMillis the query's start time, which date and time functions use for all its rows
      */
     UnreadRows(
             SqlReader reader,
             StatementTraits traits,
             PreparedStatements.Open query,
-            long askedMillis,
+            long startMillis,
             SeededRandom numbers) {
         this.traits = traits;
         this.reader = reader;
         this.query = query;
-        this.askedMillis = askedMillis;
+        this.startMillis = startMillis;
         this.numbers = numbers;
     }
 
@@ -79,7 +79,7 @@ final class UnreadRows {
         SessionMemory.Account account = reader.limits().account();
         failed = true;
         try {
-            reader.run(traits, askedMillis, numbers, () -> {
+            reader.run(traits, startMillis, numbers, () -> {
                 long bytes = 0;
                 for (boolean more = true;
                         more;

@@ -5,11 +5,11 @@ import org.sqlite.SQLiteErrorCode;
 /**
  * The reason why this member currently rejects writes.
  *
- * @param whole whether it rejects all writes; otherwise statements that free space are still accepted
+ * @param rejectsAllWrites whether it rejects all writes; otherwise statements that free space are still accepted
  */
-public record WriteRejection(String reason, boolean whole) {
+public record WriteRejection(String reason, boolean rejectsAllWrites) {
     SqlFailure failure() {
-        SQLiteErrorCode code = whole ? SQLiteErrorCode.SQLITE_READONLY : SQLiteErrorCode.SQLITE_FULL;
+        SQLiteErrorCode code = rejectsAllWrites ? SQLiteErrorCode.SQLITE_READONLY : SQLiteErrorCode.SQLITE_FULL;
         return SqlFailure.ofStatement(code.code, reason);
     }
 }

@@ -80,10 +80,10 @@ final class WriteScheduler {
     }
 
     /** Returns whether the transaction was aborted, as opposed to ended by its client. */
-    boolean isAborted(ScheduledTransaction turn) {
+    boolean isAborted(ScheduledTransaction scheduled) {
         lock.lock();
         try {
-            return turn.abortReason != null;
+            return scheduled.abortReason != null;
         } finally {
             lock.unlock();
         }
@@ -93,10 +93,10 @@ final class WriteScheduler {
      * Returns whether a transaction that wrote nothing may have read stale data, because a commit group of another
      * leader has been applied since the database version that it read.
      */
-    boolean isOutdated(ScheduledTransaction turn) {
+    boolean isOutdated(ScheduledTransaction scheduled) {
         lock.lock();
         try {
-            return lastForeignSequence > turn.baseSequence;
+            return lastForeignSequence > scheduled.baseSequence;
         } finally {
             lock.unlock();
         }
@@ -118,15 +118,15 @@ final class WriteScheduler {
     }
 
     /** Cancels the transaction's running or queued statement, if any. May be called from any thread. */
-    void cancel(ScheduledTransaction turn) {
+    void cancel(ScheduledTransaction scheduled) {
         lock.lock();
         try {
-            if (use.client() == turn) {
-                turn.cancelled = true;
+            if (use.client() == scheduled) {
+                scheduled.cancelled = true;
                 use.interrupt();
-            } else if (waiting.contains(turn) && !turn.ending) {
-                turn.cancelled = true;
-                turn.wakeUp.signal();
+            } else if (waiting.contains(scheduled) && !scheduled.ending) {
+                scheduled.cancelled = true;
+                scheduled.wakeUp.signal();
             }
         } finally {
             lock.unlock();
@@ -135,11 +135,11 @@ final class WriteScheduler {
 
     /** Returns the open commit group. Only the current user of the write connection may call this. */
     OpenCommitGroup openGroup() {
-        OpenCommitGroup round = replica.openGroup();
-        if (round == null) {
+        OpenCommitGroup group = replica.openGroup();
+        if (group == null) {
             throw new IllegalStateException("no commit group is open");
         }
-        return round;
+        return group;
     }
 
     /**
@@ -147,57 +147,57 @@ final class WriteScheduler {
      *
      * @throws SqlFailure if the transaction was aborted, or the wait was cancelled
      */
-    void enter(ScheduledTransaction turn) throws SqlFailure {
+    void enter(ScheduledTransaction scheduled) throws SqlFailure {
         lock.lock();
         try {
-            if (turn.abortReason == null && !(holder == turn && use.isFree() && sealed == null)) {
-                awaitWriteLock(turn);
+            if (scheduled.abortReason == null && !(holder == scheduled && use.isFree() && sealed == null)) {
+                awaitWriteLock(scheduled);
             }
-            if (turn.abortReason != null) {
-                throw turn.abortReason;
+            if (scheduled.abortReason != null) {
+                throw scheduled.abortReason;
             }
-            holder = turn;
-            use.begin(turn);
+            holder = scheduled;
+            use.begin(scheduled);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            turn.abortReason =
+            scheduled.abortReason =
                     SqlFailure.conflict("interrupted while waiting for the write lock; retry the transaction");
-            throw turn.abortReason;
+            throw scheduled.abortReason;
         } finally {
             lock.unlock();
         }
     }
 
-    private void awaitWriteLock(ScheduledTransaction turn) throws InterruptedException, SqlFailure {
+    private void awaitWriteLock(ScheduledTransaction scheduled) throws InterruptedException, SqlFailure {
         long deadline = System.nanoTime() + LOCK_TIMEOUT_NANOS;
-        if (holder == turn) {
+        if (holder == scheduled) {
             holder = null;
-            waiting.addFirst(turn);
+            waiting.addFirst(scheduled);
         } else {
-            waiting.add(turn);
+            waiting.add(scheduled);
         }
-        boolean come = false;
+        boolean acquired = false;
         try {
-            while (!come) {
+            while (!acquired) {
                 long left = deadline - System.nanoTime();
                 if (closed != null) {
-                    turn.abortReason = closed;
+                    scheduled.abortReason = closed;
                 } else if (left <= 0) {
-                    turn.abortReason = SqlFailure.conflict(
+                    scheduled.abortReason = SqlFailure.conflict(
                             "timed out after 10 s waiting for the write lock; retry the transaction");
                 }
-                if (turn.abortReason != null || turn.cancelled) {
-                    throw turn.abortReason != null ? turn.abortReason : SqlFailure.cancelled();
+                if (scheduled.abortReason != null || scheduled.cancelled) {
+                    throw scheduled.abortReason != null ? scheduled.abortReason : SqlFailure.cancelled();
                 }
-                come = waiting.peek() == turn && isFreeFor(turn);
-                if (!come) {
-                    watch(turn, waiting.peek() == turn, left);
+                acquired = waiting.peek() == scheduled && isFreeFor(scheduled);
+                if (!acquired) {
+                    awaitSignal(scheduled, waiting.peek() == scheduled, left);
                 }
             }
         } finally {
-            waiting.remove(turn);
-            turn.cancelled = false;
-            if (!come) {
+            waiting.remove(scheduled);
+            scheduled.cancelled = false;
+            if (!acquired) {
                 scheduleNext();
                 proposeSealed();
                 wakeFirst();
@@ -211,7 +211,7 @@ final class WriteScheduler {
      */
     private void ensureMonitored() {
         ScheduledTransaction first = waiting.peek();
-        if (first != null && !first.watches) {
+        if (first != null && !first.monitorsLockHolder) {
             first.wakeUp.signal();
         }
     }
@@ -223,12 +223,12 @@ final class WriteScheduler {
         }
     }
 
-    private boolean isFreeFor(ScheduledTransaction turn) {
+    private boolean isFreeFor(ScheduledTransaction scheduled) {
         if (!isFree()) {
             return false;
         }
-        OpenCommitGroup round = replica.openGroup();
-        return round == null || round.size() == 0 || !turn.exclusive && !round.isExclusive();
+        OpenCommitGroup group = replica.openGroup();
+        return group == null || group.size() == 0 || !scheduled.exclusive && !group.isExclusive();
     }
 
     private boolean isFree() {
@@ -238,35 +238,35 @@ final class WriteScheduler {
     /**
      * Blocks the thread of {@code turn} until it is signalled, for at most {@code nanosMax}.
      *
-     * @param watches whether this thread also monitors the holder of the write lock: it then wakes early, and rolls the
+     * @param monitorsHolder whether this thread also monitors the holder of the write lock: it then wakes early, and rolls the
      *     holder back if that client has been idle too long
      */
-    private void watch(ScheduledTransaction turn, boolean watches, long nanosMax) throws InterruptedException {
-        turn.watches = watches;
+    private void awaitSignal(ScheduledTransaction scheduled, boolean monitorsHolder, long nanosMax) throws InterruptedException {
+        scheduled.monitorsLockHolder = monitorsHolder;
         try {
-            turn.wakeUp.awaitNanos(watches ? Math.min(nanosMax, ScheduledTransaction.IDLE_NANOS) : nanosMax);
+            scheduled.wakeUp.awaitNanos(monitorsHolder ? Math.min(nanosMax, ScheduledTransaction.IDLE_NANOS) : nanosMax);
         } finally {
-            turn.watches = false;
+            scheduled.monitorsLockHolder = false;
         }
-        ScheduledTransaction thinker = holder;
-        if (watches && thinker != null && use.isFree() && sealed == null && thinker.isIdleTooLong()) {
+        ScheduledTransaction idleHolder = holder;
+        if (monitorsHolder && idleHolder != null && use.isFree() && sealed == null && idleHolder.isIdleTooLong()) {
             holder = null;
-            abandon(thinker);
+            abandon(idleHolder);
             scheduleNext();
             proposeSealed();
         }
     }
 
     /** Aborts a transaction that has no call in progress and whose client will not call again. */
-    void abandon(ScheduledTransaction turn, SqlFailure reason) {
+    void abandon(ScheduledTransaction scheduled, SqlFailure reason) {
         locked(() -> {
-            if (holder == turn) {
+            if (holder == scheduled) {
                 holder = null;
-                abandon(turn);
+                abandon(scheduled);
                 scheduleNext();
                 proposeSealed();
             }
-            turn.abortReason = reason;
+            scheduled.abortReason = reason;
         });
     }
 
@@ -275,20 +275,20 @@ final class WriteScheduler {
      * let others run. Returns false, and does nothing, if the transaction is not preempted, or if it may have read
      * changes that then failed to commit; the caller must then take the normal path, which replays it.
      */
-    boolean endPreempted(ScheduledTransaction turn) {
+    boolean endPreempted(ScheduledTransaction scheduled) {
         lock.lock();
         try {
-            if (turn.transaction != null || turn.seen == ScheduledTransaction.Seen.LOST) {
+            if (scheduled.transaction != null || scheduled.seen == ScheduledTransaction.Seen.LOST) {
                 return false;
             }
-            turn.ended = true;
-            turn.settled = turn.seen == ScheduledTransaction.Seen.KEPT;
-            if (!turn.settled) {
+            scheduled.ended = true;
+            scheduled.settled = scheduled.seen == ScheduledTransaction.Seen.KEPT;
+            if (!scheduled.settled) {
                 // restart the idle timer, which now measures the wait for the commit group whose changes it read
-                turn.worked(0);
-                finished.add(turn);
+                scheduled.callEnded(0);
+                finished.add(scheduled);
             }
-            if (holder == turn) {
+            if (holder == scheduled) {
                 holder = null;
                 scheduleNext();
                 proposeSealed();
@@ -299,15 +299,15 @@ final class WriteScheduler {
         }
     }
 
-    private void abandon(ScheduledTransaction turn) {
-        if (turn.transaction != null) {
+    private void abandon(ScheduledTransaction scheduled) {
+        if (scheduled.transaction != null) {
             if (openGroup().size() > 0) {
-                finished.addPreempted(turn);
+                finished.addPreempted(scheduled);
             } else {
-                turn.seen = ScheduledTransaction.Seen.KEPT; // it has seen only committed data
+                scheduled.seen = ScheduledTransaction.Seen.KEPT; // it has seen only committed data
             }
             // do this first: undo() releases the lock, and another thread could then roll the transaction back again
-            turn.leaveGroup();
+            scheduled.leaveGroup();
             use.undo(openGroup()::abandon);
         }
     }
@@ -316,40 +316,40 @@ final class WriteScheduler {
      * Ends the caller's use of the write connection. An open transaction keeps the write lock unless it is preempted.
      * Returns the failure to report to the client, or null if there is none.
      */
-    @Nullable SqlFailure leave(ScheduledTransaction turn, long begunNanos, @Nullable SqlFailure failure) {
+    @Nullable SqlFailure leave(ScheduledTransaction scheduled, long begunNanos, @Nullable SqlFailure failure) {
         lock.lock();
         try {
             use.end();
-            if (turn.abortReason != null) { // aborted meanwhile
-                return turn.abortReason;
+            if (scheduled.abortReason != null) { // aborted meanwhile
+                return scheduled.abortReason;
             }
-            boolean gaveWay = turn.preempted && !turn.cancelled;
-            turn.preempted = false;
-            turn.cancelled = false;
+            boolean wasPreempted = scheduled.preempted && !scheduled.cancelled;
+            scheduled.preempted = false;
+            scheduled.cancelled = false;
             long workNanos = System.nanoTime() - begunNanos;
-            turn.worked(workNanos);
+            scheduled.callEnded(workNanos);
             openGroup().addExecutionTime(workNanos);
-            if (gaveWay && failure != null && failure.kind() == SqlFailure.Kind.CANCELLED) {
-                proposeWithout(turn);
+            if (wasPreempted && failure != null && failure.kind() == SqlFailure.Kind.CANCELLED) {
+                proposeWithout(scheduled);
                 return null;
             }
             if (failure != null) {
-                fail(turn, failure);
+                fail(scheduled, failure);
             }
-            if (turn.ended) {
-                turn.commitFailure = closed; // null unless writes were stopped while a rollback had released the lock
-                turn.settled = closed != null || openGroup().size() == 0;
-                turn.baseSequence =
+            if (scheduled.ended) {
+                scheduled.commitFailure = closed; // null unless writes were stopped while a rollback had released the lock
+                scheduled.settled = closed != null || openGroup().size() == 0;
+                scheduled.baseSequence =
                         openGroup().size() == 0 ? replica.position().sequence() : ScheduledTransaction.NO_SEQUENCE;
-                if (!turn.settled) {
-                    finished.add(turn);
+                if (!scheduled.settled) {
+                    finished.add(scheduled);
                 }
             } else if (failure == null
-                    && turn.isSlow()
+                    && scheduled.isSlow()
                     && (!waiting.isEmpty() || openGroup().size() > 0)) {
-                abandon(turn);
+                abandon(scheduled);
             }
-            if (turn.transaction == null) {
+            if (scheduled.transaction == null) {
                 holder = null;
                 scheduleNext();
                 proposeSealed();
@@ -366,10 +366,10 @@ final class WriteScheduler {
      * Rolls back the open commit group after an error that leaves its state unknown, and fails all its transactions
      * with {@code reason}. Call it instead of {@link #leave}.
      */
-    void abort(ScheduledTransaction turn, SqlFailure reason) {
+    void abort(ScheduledTransaction scheduled, SqlFailure reason) {
         locked(() -> {
-            turn.leaveGroup();
-            turn.abortReason = reason;
+            scheduled.leaveGroup();
+            scheduled.abortReason = reason;
             abortHolder(reason);
             finished.settle(reason);
             use.undo(replica::undo);
@@ -379,15 +379,15 @@ final class WriteScheduler {
     }
 
     /** Handles a failed call, and rolls the transaction back if the failure requires it. */
-    private void fail(ScheduledTransaction turn, SqlFailure failure) {
-        boolean isOver = turn.transaction != null && turn.transaction.isRolledBack();
+    private void fail(ScheduledTransaction scheduled, SqlFailure failure) {
+        boolean isOver = scheduled.transaction != null && scheduled.transaction.isRolledBack();
         if (failure.kind() == SqlFailure.Kind.ALONE) {
-            turn.exclusive = true;
-            abandon(turn);
-        } else if (failure.kind() == SqlFailure.Kind.CONFLICT || isOver || turn.endsWithFailure) {
-            abandon(turn);
-            turn.abortReason = isOver ? SqlFailure.ended() : failure;
-            turn.ended = isOver;
+            scheduled.exclusive = true;
+            abandon(scheduled);
+        } else if (failure.kind() == SqlFailure.Kind.CONFLICT || isOver || scheduled.lastCall) {
+            abandon(scheduled);
+            scheduled.abortReason = isOver ? SqlFailure.ended() : failure;
+            scheduled.ended = isOver;
         }
     }
 
@@ -399,13 +399,13 @@ final class WriteScheduler {
         if (closed != null || !isFree()) {
             return;
         }
-        OpenCommitGroup round = replica.openGroup();
-        if (round != null && round.size() == 0 && (waiting.isEmpty() || round.isFull())) {
+        OpenCommitGroup group = replica.openGroup();
+        if (group != null && group.size() == 0 && (waiting.isEmpty() || group.isFull())) {
             use.undo(replica::undo);
-            round = null;
+            group = null;
         }
         ScheduledTransaction next = waiting.peek();
-        if (round != null && round.size() > 0 && (next == null || next.exclusive || round.isFull())) {
+        if (group != null && group.size() > 0 && (next == null || next.exclusive || group.isFull())) {
             seal();
         } else {
             wakeFirst();
@@ -422,13 +422,13 @@ final class WriteScheduler {
      * hold this scheduler's reentrant lock exactly once, because the lock is released during the proposal.
      */
     private void proposeSealed() {
-        CommitGroup round = unproposed;
-        if (round != null) {
+        CommitGroup group = unproposed;
+        if (group != null) {
             unproposed = null;
-            long madeIn = term;
+            long proposalTerm = term;
             lock.unlock();
             try {
-                log.propose(round, madeIn, () -> lose(round));
+                log.propose(group, proposalTerm, () -> lose(group));
             } catch (RuntimeException | Error e) {
                 // reject all writes: the commit group may or may not be in the log, and no callback will tell
                 failed(e);
@@ -442,30 +442,30 @@ final class WriteScheduler {
      * Waits until the commit group that contains the transaction, or whose uncommitted changes it may have read, has
      * committed or failed. Throws that group's failure, or an unknown outcome after a timeout.
      */
-    void awaitOutcome(ScheduledTransaction turn) throws SqlFailure {
+    void awaitOutcome(ScheduledTransaction scheduled) throws SqlFailure {
         lock.lock();
         try {
             long deadline = System.nanoTime() + outcomeNanosMax;
-            for (long left = outcomeNanosMax; !turn.settled; left = deadline - System.nanoTime()) {
+            for (long left = outcomeNanosMax; !scheduled.settled; left = deadline - System.nanoTime()) {
                 if (left <= 0) {
                     throw SqlFailure.unknown();
                 }
                 // the first waiting transaction closes the commit group when it is due
-                boolean watches = sealed == null && finished.isFirst(turn);
-                watch(turn, watches, left);
-                if (watches && sealed == null && !turn.settled && turn.idleNanos() >= groupWaitNanos) {
+                boolean monitorsHolder = sealed == null && finished.isFirst(scheduled);
+                awaitSignal(scheduled, monitorsHolder, left);
+                if (monitorsHolder && sealed == null && !scheduled.settled && scheduled.idleNanos() >= groupWaitNanos) {
                     closeGroupNow();
                 }
             }
-            if (turn.commitFailure != null) {
-                throw turn.commitFailure;
+            if (scheduled.commitFailure != null) {
+                throw scheduled.commitFailure;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SqlFailure.unknown();
         } finally {
-            if (!turn.settled) {
-                finished.remove(turn);
+            if (!scheduled.settled) {
+                finished.remove(scheduled);
             }
             lock.unlock();
         }
@@ -501,9 +501,9 @@ final class WriteScheduler {
     }
 
     /** Discards a proposed commit group that is certain never to be committed. */
-    private void lose(CommitGroup round) {
+    private void lose(CommitGroup group) {
         locked(() -> {
-            if (sealed == round && use.isFree()) { // otherwise another leader's group has already replaced it
+            if (sealed == group && use.isFree()) { // otherwise another leader's group has already replaced it
                 discardSealed();
                 scheduleNext();
                 proposeSealed();
@@ -567,19 +567,19 @@ final class WriteScheduler {
             use.undo(replica::undo);
             finished.settle(reason);
         }
-        waiting.forEach(turn -> turn.wakeUp.signal());
+        waiting.forEach(scheduled -> scheduled.wakeUp.signal());
     }
 
     /**
      * Applies a committed commit group and notifies the waiting clients. Must be called by one thread, in log order.
      */
-    ApplyResult applyCommitted(CommitGroup round, long index, long term) throws DivergedException {
+    ApplyResult applyCommitted(CommitGroup group, long index, long term) throws DivergedException {
         lock.lock();
         try {
-            if (!replica.follows(round)) {
+            if (!replica.follows(group)) {
                 return ApplyResult.STALE;
             }
-            if (sealed != null && sealed.isSame(round)) {
+            if (sealed != null && sealed.isSame(group)) {
                 // not the replica's copy of the sealed group, which changes without this lock
                 use.begin(null); // our own group, so no transaction has to be aborted
             } else {
@@ -594,35 +594,35 @@ final class WriteScheduler {
         } finally {
             lock.unlock();
         }
-        ApplyResult met;
+        ApplyResult result;
         try {
-            met = replica.applyCommitted(round, index, term);
+            result = replica.applyCommitted(group, index, term);
         } catch (RuntimeException | Error | DivergedException e) {
             broken();
             throw e;
         }
         lock.lock();
         try {
-            SqliteError refused = replica.commitError();
-            SqlFailure failure = refused == null ? null : commitFailure(round, refused);
-            finished.settle(met == ApplyResult.OWN ? failure : SqlFailure.leaderChanged());
+            SqliteError commitError = replica.commitError();
+            SqlFailure failure = commitError == null ? null : commitFailure(group, commitError);
+            finished.settle(result == ApplyResult.OWN ? failure : SqlFailure.leaderChanged());
             sealed = null;
-            lastForeignSequence = met == ApplyResult.OTHER ? round.sequence() : lastForeignSequence;
+            lastForeignSequence = result == ApplyResult.OTHER ? group.sequence() : lastForeignSequence;
             use.end();
             scheduleNext();
             proposeSealed();
         } finally {
             lock.unlock();
         }
-        return met;
+        return result;
     }
 
     /**
      * Returns the error for the clients of a commit group whose SQLite COMMIT failed. A group's only transaction gets
      * SQLite's error; several transactions all get a retryable conflict, because it is unknown which one is at fault.
      */
-    private static SqlFailure commitFailure(CommitGroup round, SqliteError error) {
-        return round.transactions().size() == 1
+    private static SqlFailure commitFailure(CommitGroup group, SqliteError error) {
+        return group.transactions().size() == 1
                 ? error.failure()
                 : SqlFailure.conflict(
                         "the transaction's commit group could not commit (" + error.message() + "); retry it");
@@ -653,7 +653,7 @@ final class WriteScheduler {
             abortHolder(reason);
             use.end();
             finished.settle(sealed == null ? reason : SqlFailure.unknown());
-            waiting.forEach(turn -> turn.wakeUp.signal());
+            waiting.forEach(scheduled -> scheduled.wakeUp.signal());
             return reason;
         } finally {
             lock.unlock();

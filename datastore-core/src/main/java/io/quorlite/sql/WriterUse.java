@@ -50,10 +50,10 @@ final class WriterUse {
     /**
      * Marks the connection as in use.
      *
-     * @param turn the client's transaction; null for internal use
+     * @param transaction the client's transaction; null for internal use
      */
-    void begin(@Nullable ScheduledTransaction turn) {
-        client = turn;
+    void begin(@Nullable ScheduledTransaction transaction) {
+        client = transaction;
         inUse = true;
     }
 

@@ -55,7 +55,7 @@ public final class Checkpointer implements AutoCloseable {
      * synced between checkpoints. Such syncs would delay one in 20 writes of a sequential client, whereas checkpoints
      * alone delay fewer than one in 500.
      */
-    private static final double LONE_BATCH_ENTRIES = 1.25;
+    private static final double SEQUENTIAL_BATCH_ENTRIES = 1.25;
 
     /** The WAL size at which it is reset after a passive checkpoint, unless a reader prevents that. */
     public static final long WAL_BYTES_MAX = 32L << 20;
@@ -164,9 +164,9 @@ public final class Checkpointer implements AutoCloseable {
      * Turns low-disk-space mode on or off. Turning it on resets the WAL at once and truncates it if it is large; the
      * WAL then stays small. Only the writer thread may call this, between batches.
      */
-    public void setLowDiskSpace(boolean little) {
-        lowDiskSpace = little;
-        if (little) {
+    public void setLowDiskSpace(boolean enabled) {
+        lowDiskSpace = enabled;
+        if (enabled) {
             running.lock();
             restart(RESTART_WAIT_MILLIS_AT_LIMIT);
         }
@@ -207,8 +207,8 @@ public final class Checkpointer implements AutoCloseable {
         }
         boolean small = bytesSincePassive < batchesSincePassive * SMALL_BATCH_BYTES;
         if (bytesSincePassive < (small && !lowDiskSpace ? PASSIVE_BYTES_OF_SMALL_BATCHES : PASSIVE_BYTES)) {
-            boolean lone = small && entriesSincePassive < batchesSincePassive * LONE_BATCH_ENTRIES;
-            if (!lone && bytesSincePassive - bytesSynced >= WAL_SYNC_BYTES) {
+            boolean sequential = small && entriesSincePassive < batchesSincePassive * SEQUENTIAL_BATCH_ENTRIES;
+            if (!sequential && bytesSincePassive - bytesSynced >= WAL_SYNC_BYTES) {
                 bytesSynced = bytesSincePassive;
                 wake();
             }
@@ -247,10 +247,10 @@ public final class Checkpointer implements AutoCloseable {
         return restart(waitMillis, false);
     }
 
-    private boolean restart(int waitMillis, boolean cut) {
+    private boolean restart(int waitMillis, boolean forceTruncate) {
         SQLiteConnection writer = database.writer();
         try (Statement statement = writer.createStatement()) {
-            boolean truncate = cut || (lowDiskSpace && database.walBytes() > 2 * WAL_BYTES_LOW_DISK);
+            boolean truncate = forceTruncate || (lowDiskSpace && database.walBytes() > 2 * WAL_BYTES_LOW_DISK);
             int busyMillis = writer.getBusyTimeout();
             writer.setBusyTimeout(waitMillis);
             try (ResultSet result =

@@ -37,7 +37,7 @@ public final class DatabaseCopies {
      * A database is copied only if 1/{@code FREE_SHARE} of its size stays free on the disk afterwards, because the
      * member keeps writing meanwhile.
      */
-    private static final int FREE_SHARE = 16;
+    private static final int FREE_SPACE_DIVISOR = 16;
 
     /**
      * The number of SQLite bytecode instructions between two calls of the {@link Throttle} that slows down background
@@ -96,9 +96,9 @@ public final class DatabaseCopies {
     public static void requireSpace(long length, Path directory) throws IOException {
         FileStore store = Files.getFileStore(directory);
         long free = store.getUsableSpace();
-        if (free < length + length / FREE_SHARE && store.getTotalSpace() > 0) {
+        if (free < length + length / FREE_SPACE_DIVISOR && store.getTotalSpace() > 0) {
             throw new InsufficientSpaceException("not enough disk space to copy the database: the copy needs " + length
-                    + " bytes plus a reserve of " + length / FREE_SHARE + ", and " + free + " are free");
+                    + " bytes plus a reserve of " + length / FREE_SPACE_DIVISOR + ", and " + free + " are free");
         }
     }
 
@@ -132,10 +132,10 @@ public final class DatabaseCopies {
     }
 
     /** Opens a copy read-only, with all its queries throttled by {@code pace}. The caller closes the connection. */
-    public static Connection open(Path copy, Throttle pace) throws SQLException {
+    public static Connection open(Path copy, Throttle throttle) throws SQLException {
         Connection connection = open(copy);
         try {
-            setProgressHandler(connection, new Steps(pace::step));
+            setProgressHandler(connection, new Steps(throttle::step));
             return connection;
         } catch (SQLException | RuntimeException e) {
             connection.close();
@@ -241,13 +241,13 @@ public final class DatabaseCopies {
      *
      * @param target a missing or empty file
      */
-    public static void vacuumInto(Connection source, Path target, Throttle pace) throws IOException, SQLException {
+    public static void vacuumInto(Connection source, Path target, Throttle throttle) throws IOException, SQLException {
         requireSpace(vacuumedBytes(source), directoryOf(target));
         try (PreparedStatement statement = source.prepareStatement("VACUUM INTO ?");
                 IncrementalSync growth = IncrementalSync.of(target)) {
             Steps steps = new Steps(() -> {
                 growth.syncIfDue();
-                pace.step();
+                throttle.step();
             });
             setProgressHandler(source, steps);
             statement.setString(1, target.toAbsolutePath().toString());

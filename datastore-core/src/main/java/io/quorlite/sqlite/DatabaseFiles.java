@@ -71,15 +71,15 @@ public final class DatabaseFiles {
      * system; across file systems the data is copied first.
      */
     public static void replace(Path copy, Path file) throws IOException {
-        Path decided = sibling(file, ".install");
+        Path installFile = sibling(file, ".install");
         sync(copy);
         try {
-            Files.move(copy, decided, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(copy, installFile, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException otherFileSystem) {
-            Path near = sibling(file, PARTIAL_SUFFIX);
-            Files.copy(copy, near, StandardCopyOption.REPLACE_EXISTING);
-            sync(near);
-            Files.move(near, decided, StandardCopyOption.ATOMIC_MOVE);
+            Path partialCopy = sibling(file, PARTIAL_SUFFIX);
+            Files.copy(copy, partialCopy, StandardCopyOption.REPLACE_EXISTING);
+            sync(partialCopy);
+            Files.move(partialCopy, installFile, StandardCopyOption.ATOMIC_MOVE);
             Files.delete(copy);
         }
         syncDirectory(file);
@@ -100,15 +100,15 @@ public final class DatabaseFiles {
      */
     static void finishInstall(Path file) throws IOException {
         Files.deleteIfExists(sibling(file, PARTIAL_SUFFIX)); // an incomplete copy left by an interrupted replace()
-        Path decided = sibling(file, ".install");
-        if (!Files.exists(decided)) {
+        Path installFile = sibling(file, ".install");
+        if (!Files.exists(installFile)) {
             return;
         }
         for (String suffix : new String[] {"-wal", "-shm", "-journal"}) {
             Files.deleteIfExists(sibling(file, suffix));
         }
         syncDirectory(file);
-        Files.move(decided, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(installFile, file, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory(file);
         log.info("installed database {} bytes={}", file, Files.size(file));
     }

@@ -31,7 +31,7 @@ public final class StoppedDatabase {
      * @return the result; null if the file is missing or about to be replaced, or the file system does not support hard
      *     links
      */
-    public static <T> @Nullable T read(Path file, Query<T> question) throws IOException {
+    public static <T> @Nullable T read(Path file, Query<T> query) throws IOException {
         if (!Files.exists(file) || Files.exists(DatabaseFiles.sibling(file, ".install"))) {
             return null;
         }
@@ -44,7 +44,7 @@ public final class StoppedDatabase {
                 Files.copy(wal, DatabaseFiles.sibling(name, "-wal"));
             }
             try (Connection connection = SqliteDatabase.connectReader(name, "")) {
-                return question.run(connection);
+                return query.run(connection);
             }
         } catch (SQLException e) {
             throw new IOException("cannot read the database " + file, e);

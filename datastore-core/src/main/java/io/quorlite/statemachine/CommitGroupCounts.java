@@ -55,14 +55,14 @@ final class CommitGroupCounts {
         return changes;
     }
 
-    Outcome order(CommitGroup round) {
-        Long count = counts.get(round.database());
-        if (count != null && round.sequence() == count + 1) { // otherwise the commit group is a no-op
-            counts.put(round.database(), round.sequence());
-            store.saveRecord(new SystemRecord(DatabaseRecord.countOf(round.database()), Bytes.EMPTY, round.sequence()));
-            hash.commitGroup(round.database(), round.sequence(), round.resultHash());
+    Outcome order(CommitGroup group) {
+        Long count = counts.get(group.database());
+        if (count != null && group.sequence() == count + 1) { // otherwise the commit group is a no-op
+            counts.put(group.database(), group.sequence());
+            store.saveRecord(new SystemRecord(DatabaseRecord.countOf(group.database()), Bytes.EMPTY, group.sequence()));
+            hash.commitGroup(group.database(), group.sequence(), group.resultHash());
         }
-        return new Outcome.CommitGroupOrdered(round);
+        return new Outcome.CommitGroupOrdered(group);
     }
 
     void saved(SystemRecord record) {

@@ -203,8 +203,8 @@ public final class KvStateMachine {
         if (command instanceof Command.Login login) {
             return access.login(login);
         }
-        if (command instanceof CommitGroup round) {
-            return commitGroups.order(round);
+        if (command instanceof CommitGroup group) {
+            return commitGroups.order(group);
         }
         throw new AssertionError(command);
     }
@@ -233,8 +233,8 @@ public final class KvStateMachine {
         if (!leases.exists(id)) {
             throw leaseNotFound(id);
         }
-        List<Bytes> doomed = leases.keysOf(id);
-        List<KeyEvent> events = evaluator.deleteAll(doomed);
+        List<Bytes> attachedKeys = leases.keysOf(id);
+        List<KeyEvent> events = evaluator.deleteAll(attachedKeys);
         leases.remove(id);
         leaseStore.deleteLease(id);
         hash.events(events);

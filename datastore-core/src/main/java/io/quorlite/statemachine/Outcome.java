@@ -102,7 +102,7 @@ public sealed interface Outcome
      * The outcome of a commit group (a batch of SQL transactions), which the key-value state machine only counts. Its
      * SQL database applies it separately, and only then is its effect known.
      */
-    record CommitGroupOrdered(CommitGroup round) implements Outcome {}
+    record CommitGroupOrdered(CommitGroup group) implements Outcome {}
 
     /** The outcome of a command whose caller was not authorized; nothing was changed. */
     record Denied(AuthException reason) implements Outcome {}

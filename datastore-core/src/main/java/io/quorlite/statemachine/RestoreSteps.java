@@ -44,8 +44,8 @@ final class RestoreSteps {
         if (before == null || before.id() != step.id()) {
             return new Outcome.Staged(false);
         }
-        if (step instanceof RestoreStep.Chunk piece) {
-            return add(piece, before);
+        if (step instanceof RestoreStep.Chunk chunk) {
+            return add(chunk, before);
         }
         if (step instanceof RestoreStep.Load load) {
             return load(load, before);
@@ -70,14 +70,14 @@ final class RestoreSteps {
         return new Outcome.Staged(true);
     }
 
-    private Outcome add(RestoreStep.Chunk piece, Staging before) {
-        if (piece.offset() != before.staged()
-                || piece.data().isEmpty()
-                || piece.data().length() > before.bytes() - before.staged()) {
+    private Outcome add(RestoreStep.Chunk chunk, Staging before) {
+        if (chunk.offset() != before.staged()
+                || chunk.data().isEmpty()
+                || chunk.data().length() > before.bytes() - before.staged()) {
             return new Outcome.Staged(false);
         }
-        Staging after = before.with(piece.data());
-        store.stage(piece.offset(), piece.data(), after);
+        Staging after = before.with(chunk.data());
+        store.stage(chunk.offset(), chunk.data(), after);
         staging = after;
         hash.staged(after);
         return new Outcome.Staged(true);
@@ -90,10 +90,10 @@ final class RestoreSteps {
                 || load.revision() > Revision.MAIN_MAX / 2) {
             return new Outcome.Staged(false);
         }
-        Staging decided = before.markedForLoading(load.revision());
-        store.markForLoading(decided);
-        staging = decided;
-        hash.staged(decided);
+        Staging marked = before.markedForLoading(load.revision());
+        store.markForLoading(marked);
+        staging = marked;
+        hash.staged(marked);
         return new Outcome.Loading(load.revision());
     }
 }

@@ -20,10 +20,10 @@ public record Staging(long id, long bytes, long staged, long hash, long revision
     }
 
     /** Returns the restore's progress after one more chunk of the backup has been stored. */
-    public Staging with(Bytes piece) {
+    public Staging with(Bytes chunk) {
         CRC32C crc = new CRC32C();
-        crc.update(piece.unsafeArray());
-        return new Staging(id, bytes, staged + piece.length(), StateHash.chained(hash, crc.getValue()), revision);
+        crc.update(chunk.unsafeArray());
+        return new Staging(id, bytes, staged + chunk.length(), StateHash.chained(hash, crc.getValue()), revision);
     }
 
     /**

@@ -30,12 +30,12 @@ public interface StagingStore {
     /**
      * Stores a chunk of an online restore's backup at {@code offset}, together with the updated progress {@code after}.
      */
-    default void stage(long offset, Bytes piece, Staging after) {
+    default void stage(long offset, Bytes chunk, Staging after) {
         throw new UnsupportedOperationException();
     }
 
     /** Records that the completely stored backup must replace the store's data when the store is next opened. */
-    default void markForLoading(Staging decided) {
+    default void markForLoading(Staging marked) {
         throw new UnsupportedOperationException();
     }
 

@@ -30,29 +30,29 @@ public final class DatabaseBackup {
      * {@code records}, by database id. Databases with none are omitted.
      */
     public static SortedMap<Long, Long> commitGroupCounts(List<SystemRecord> records) {
-        TreeMap<Long, Long> rounds = new TreeMap<>();
+        TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();
         for (SystemRecord record : records) {
             if (record.name().startsWith(DatabaseRecord.COUNT_PREFIX)) {
                 String id = record.name().substring(DatabaseRecord.COUNT_PREFIX.length());
-                rounds.put(Long.parseUnsignedLong(id, 16), record.version());
+                commitGroupCounts.put(Long.parseUnsignedLong(id, 16), record.version());
             }
         }
-        return rounds;
+        return commitGroupCounts;
     }
 
     /**
      * Returns the cluster metadata records that describe the SQL databases in a backup.
      *
      * @param records all metadata records of the store
-     * @param rounds by database id, the number of commit groups (log entries with SQL transactions) in each database
+     * @param commitGroupCounts by database id, the number of commit groups (log entries with SQL transactions) in each database
      *     file of the backup. A count may exceed that in {@code records}, because the files are copied slightly later.
      *     Databases that are not listed are left out.
      */
-    public static List<SystemRecord> of(List<SystemRecord> records, SortedMap<Long, Long> rounds) {
+    public static List<SystemRecord> of(List<SystemRecord> records, SortedMap<Long, Long> commitGroupCounts) {
         List<SystemRecord> kept = new ArrayList<>();
         for (SystemRecord record : records) {
             boolean isKept = record.name().startsWith(DatabaseRecord.PREFIX)
-                    && rounds.containsKey(DatabaseRecord.decode(record).id());
+                    && commitGroupCounts.containsKey(DatabaseRecord.decode(record).id());
             if (isKept || record.name().equals(DatabaseRecord.LAST_ID)) {
                 kept.add(record);
             }
@@ -60,7 +60,7 @@ public final class DatabaseBackup {
         if (names(kept).isEmpty()) {
             return List.of();
         }
-        rounds.forEach((id, count) -> addCount(kept, id, count));
+        commitGroupCounts.forEach((id, count) -> addCount(kept, id, count));
         return kept;
     }
 
@@ -94,7 +94,7 @@ public final class DatabaseBackup {
         if (names.isEmpty()) {
             return former;
         }
-        SortedMap<Long, Long> rounds = commitGroupCounts(backup);
+        SortedMap<Long, Long> commitGroupCounts = commitGroupCounts(backup);
         long shift = idOffset(former);
         List<SystemRecord> restored = new ArrayList<>(former.stream()
                 .filter(record -> !isDatabaseRecord(record.name()))
@@ -102,7 +102,7 @@ public final class DatabaseBackup {
         names.forEach((id, name) -> {
             DatabaseRecord database = new DatabaseRecord(name, id + shift);
             restored.add(new SystemRecord(DatabaseRecord.recordOf(name), database.value(), 1));
-            addCount(restored, database.id(), rounds.getOrDefault(id, 0L));
+            addCount(restored, database.id(), commitGroupCounts.getOrDefault(id, 0L));
         });
         long last = Math.max(idOffset(backup), names.lastKey()) + shift;
         long version = former.stream()

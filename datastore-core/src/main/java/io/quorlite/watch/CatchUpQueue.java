@@ -65,10 +65,10 @@ final class CatchUpQueue {
         long from = head.next;
         long to = Math.min(revision, from + limits.catchUpRevisionsMax() - 1);
         List<Watcher> chosen = new ArrayList<>();
-        int looks = choose(first, from, to, limits.catchUpWatchersMax(), chosen);
-        for (Iterator<HubStream> others = streams.iterator(); looks > 0 && others.hasNext(); ) {
+        int examineMax = choose(first, from, to, limits.catchUpWatchersMax(), chosen);
+        for (Iterator<HubStream> others = streams.iterator(); examineMax > 0 && others.hasNext(); ) {
             HubStream other = others.next();
-            looks = choose(other, from, to, looks, chosen);
+            examineMax = choose(other, from, to, examineMax, chosen);
             if (!other.hasWaiting()) {
                 others.remove();
             }
@@ -89,11 +89,11 @@ final class CatchUpQueue {
      * Adds to {@code chosen} the lagging watches of {@code stream} whose next needed revision is between {@code from}
      * and {@code to}.
      *
-     * @param looks the maximum number of watches to examine
+     * @param examineMax the maximum number of watches to examine
      * @return how much of that maximum is left
      */
-    private static int choose(HubStream stream, long from, long to, int looks, List<Watcher> chosen) {
-        int left = looks;
+    private static int choose(HubStream stream, long from, long to, int examineMax, List<Watcher> chosen) {
+        int left = examineMax;
         int before = chosen.size();
         for (Watcher watcher : stream.lagging()) {
             if (left == 0) {

@@ -153,18 +153,18 @@ final class WatchTable {
         }
         RuntimeException denied =
                 request.startRevision() < 0 ? null : stream.rights().refusal(request.keys());
-        Reason refusal = refusal(stream, request);
+        Reason rejection = rejectionReason(stream, request);
         if (denied != null) {
             stream.deny(WatchMessage.NO_WATCH, denied, revision);
-        } else if (refusal != null) {
-            stream.deliver(new WatchMessage.Rejected(refusal, revision));
+        } else if (rejection != null) {
+            stream.deliver(new WatchMessage.Rejected(rejection, revision));
         } else {
             admit(new Watcher(stream, stream.takeId(request.id()), request, request.startRevision()));
         }
         dropBroken();
     }
 
-    private @Nullable Reason refusal(HubStream stream, WatchRequest request) {
+    private @Nullable Reason rejectionReason(HubStream stream, WatchRequest request) {
         if (request.startRevision() < 0) {
             return Reason.NEGATIVE_REVISION;
         }
@@ -214,9 +214,9 @@ final class WatchTable {
 
     void rightsChanged() {
         for (HubStream stream : List.copyOf(streams)) {
-            Throwable over = stream.rights().end();
-            if (over != null) {
-                drop(stream, over);
+            Throwable streamError = stream.rights().end();
+            if (streamError != null) {
+                drop(stream, streamError);
                 continue;
             }
             for (Watcher watcher : stream.watchers()) {

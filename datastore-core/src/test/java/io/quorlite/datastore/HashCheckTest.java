@@ -48,7 +48,7 @@ class HashCheckTest {
             replication.start(new IdleReplica() {
                 @Override
                 public CompletableFuture<byte[]> answer(byte[] question) {
-                    return CompletableFuture.completedFuture(check.answer(HashRequest.decode(question)));
+                    return CompletableFuture.completedFuture(check.handleReport(HashRequest.decode(question)));
                 }
             });
             all.add(own);

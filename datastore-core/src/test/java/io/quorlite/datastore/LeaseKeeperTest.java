@@ -57,7 +57,7 @@ class LeaseKeeperTest {
         keeper.tick();
 
         assertThat(replication.sent).isEmpty();
-        assertThat(renew(7)).isCompletedWithValueMatching(answer -> !LeaseRequest.isAnswered(answer));
+        assertThat(renew(7)).isCompletedWithValueMatching(answer -> !LeaseRequest.isSuccess(answer));
     }
 
     @Test
@@ -118,7 +118,7 @@ class LeaseKeeperTest {
         table.remove(7);
         keeper.revoked(7);
 
-        assertThat(LeaseRequest.isAnswered(answer.join())).isFalse(); // the requester retries
+        assertThat(LeaseRequest.isSuccess(answer.join())).isFalse(); // the requester retries
         assertThat(renewed(7)).isZero();
     }
 
@@ -171,7 +171,7 @@ class LeaseKeeperTest {
         assertThat(proposed())
                 .containsExactly(new Command.InTerm(
                         TERM, new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(7, 700)))));
-        assertThat(LeaseRequest.isAnswered(answer.join())).isFalse(); // the requester retries
+        assertThat(LeaseRequest.isSuccess(answer.join())).isFalse(); // the requester retries
         var unused = renew(7);
         replication.takeBarrier().complete(0L);
         assertThat(proposed())
@@ -185,7 +185,7 @@ class LeaseKeeperTest {
         table.attach(7, Bytes.utf8("a"));
         keeper.promote(TERM);
         nowMillis = 3_000 + EXTEND_MILLIS;
-        CompletableFuture<byte[]> answer = keeper.answer(new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, 7));
+        CompletableFuture<byte[]> answer = keeper.handle(new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, 7));
         replication.takeBarrier().complete(0L);
 
         assertThat(LeaseRequest.decodeStatus(7, answer.join()))
@@ -202,13 +202,13 @@ class LeaseKeeperTest {
     }
 
     private CompletableFuture<byte[]> renew(long leaseId) {
-        return keeper.answer(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId));
+        return keeper.handle(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId));
     }
 
     private long renewed(long leaseId) {
         CompletableFuture<byte[]> answer = renew(leaseId);
         replication.takeBarrier().complete(0L);
-        assertThat(LeaseRequest.isAnswered(answer.join())).isTrue();
+        assertThat(LeaseRequest.isSuccess(answer.join())).isTrue();
         return LeaseRequest.decodeTtl(answer.join());
     }
 

@@ -49,10 +49,10 @@ class MemberOrdersTest {
     void retryAfterLostResponseReportsAlreadyAppliedChangeAsDone() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.TIMEOUT);
-        answer(MembershipRequest.answer(MemberOutcome.NOT_A_LEARNER));
+        answer(MembershipRequest.encodeOutcome(MemberOutcome.NOT_A_LEARNER));
         CompletableFuture<MemberOutcome> removal = sent(orders.remove(2));
         fail(ReplicationException.Kind.LEADER_CHANGED);
-        answer(MembershipRequest.answer(MemberOutcome.NO_SUCH_MEMBER));
+        answer(MembershipRequest.encodeOutcome(MemberOutcome.NO_SUCH_MEMBER));
 
         assertThat(promotion).isCompletedWithValue(MemberOutcome.DONE);
         assertThat(removal).isCompletedWithValue(MemberOutcome.DONE);
@@ -62,7 +62,7 @@ class MemberOrdersTest {
     void reportsNotALearnerIfEarlierAttemptWasNeverSent() {
         CompletableFuture<MemberOutcome> promotion = sent(orders.promote(2));
         fail(ReplicationException.Kind.NO_LEADER);
-        answer(MembershipRequest.answer(MemberOutcome.NOT_A_LEARNER));
+        answer(MembershipRequest.encodeOutcome(MemberOutcome.NOT_A_LEARNER));
 
         assertThat(promotion).isCompletedWithValue(MemberOutcome.NOT_A_LEARNER);
     }

@@ -212,7 +212,7 @@ class ProposerTest {
         CompletableFuture<Outcome> result = propose(1);
         replication.take().listener().sent(3);
 
-        proposer.streamInterrupted();
+        proposer.failSentAsUnknown();
         proposer.applied(4, List.of(), List.of());
         assertThat(result).isNotDone();
         proposer.expire();

@@ -99,10 +99,10 @@ class RebuildStepsTest {
                     .isTrue();
             integrity.replaced();
 
-            integrity.replaceOutvoted();
+            integrity.replaceDiverged();
 
             assertThat(store.node().state().outOfService()).isNull();
-            assertThat(store.node().state().outvoted().isSet()).isFalse();
+            assertThat(store.node().state().divergedMarker().isSet()).isFalse();
         }
     }
 

@@ -168,7 +168,7 @@ class RebuildTest {
     void memberMarkedAsDivergedIsRebuiltAfterRestart() throws Exception {
         int victim = cluster.follower();
         Path database = temp.resolve("n" + victim + "/db/quorlite.db");
-        DivergedMarker mark = cluster.member(victim).node().state().outvoted();
+        DivergedMarker mark = cluster.member(victim).node().state().divergedMarker();
         cluster.stop(victim);
         change(database);
         mark.set();

@@ -22,7 +22,7 @@ class ScrubTest {
                     },
                     failure -> {});
 
-            for (int i = 0; i <= Scrub.REST_TICKS; i++) {
+            for (int i = 0; i <= Scrub.PAUSE_TICKS; i++) {
                 scrub.tick();
             }
             assertThat(slices).hasValue(1);

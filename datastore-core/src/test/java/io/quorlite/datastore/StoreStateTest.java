@@ -69,7 +69,7 @@ class StoreStateTest {
     @Test
     void divergedDatabaseIsUsableOnlyInNewCluster() throws Exception {
         try (StoreState state = open(SqliteStore.FACTORY)) {
-            state.outvoted().set();
+            state.divergedMarker().set();
         }
         try (StoreState state = replaceable(1)) {
             assertThat(state.isCorrupt()).isTrue();
@@ -89,7 +89,7 @@ class StoreStateTest {
         ScriptedFiles files = new ScriptedFiles();
         try (StoreState state = open(files)) {
             apply(state, 7);
-            state.outvoted().set();
+            state.divergedMarker().set();
         }
         files.hidden = true;
 

@@ -82,13 +82,13 @@ class DiskSpaceTest {
         DiskSpace disk = new DiskSpace("n", volume, new SpaceReserve(temp), task -> {}, full -> {});
         volume.free = (64 + 32 + 30) * MIB; // the reserve has not been created yet
 
-        assertThat(disk.canLend(30 * MIB)).isTrue();
-        assertThat(disk.canLend(31 * MIB)).isFalse();
+        assertThat(disk.hasTemporarySpace(30 * MIB)).isTrue();
+        assertThat(disk.hasTemporarySpace(31 * MIB)).isFalse();
         assertThat(disk.status().room()).as("nothing was taken").isEqualTo(Room.SCARCE);
 
         volume.free = (16 + 32 + 30) * MIB;
-        assertThat(disk.canLend(30 * MIB)).as("on a full disk").isTrue();
-        assertThat(disk.canLend(31 * MIB)).isFalse();
+        assertThat(disk.hasTemporarySpace(30 * MIB)).as("on a full disk").isTrue();
+        assertThat(disk.hasTemporarySpace(31 * MIB)).isFalse();
     }
 
     @Test

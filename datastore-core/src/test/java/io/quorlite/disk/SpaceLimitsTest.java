@@ -37,9 +37,9 @@ class SpaceLimitsTest {
     @Test
     void allWritesStopOnlyAfterReserveIsReleased() {
         assertThat(large.level(Room.FULL, 0, large.reserveBytes())).isEqualTo(Room.FULL);
-        assertThat(large.level(Room.FULL, large.noneBytes() - 1, large.startBytes()))
+        assertThat(large.level(Room.FULL, large.stopAllWritesBytes() - 1, large.startBytes()))
                 .isEqualTo(Room.NONE);
-        assertThat(large.level(Room.FULL, large.noneBytes(), large.startBytes()))
+        assertThat(large.level(Room.FULL, large.stopAllWritesBytes(), large.startBytes()))
                 .isEqualTo(Room.FULL);
     }
 

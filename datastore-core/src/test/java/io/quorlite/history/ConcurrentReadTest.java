@@ -56,8 +56,8 @@ class ConcurrentReadTest {
             for (long revision = 3; revision < TRANSACTIONS && failure.get() == null; revision++) {
                 write(fixture, revision);
                 if (revision % 3 == 0) { // both calls also save pending batches
-                    fixture.store.compactSlice(15);
-                    fixture.store.defragmentSlice(true);
+                    fixture.store.compactStep(15);
+                    fixture.store.defragmentStep(true);
                 }
             }
             done.set(true);

@@ -38,7 +38,7 @@ final class PageDefragmenterTest {
     }
 
     private void pack() {
-        while (!fixture.store.defragmentSlice(true)) {
+        while (!fixture.store.defragmentStep(true)) {
             // run to completion
         }
     }
@@ -94,7 +94,7 @@ final class PageDefragmenterTest {
         fixture.sweep();
         long used = fixture.store.size().inUseBytes();
 
-        while (!fixture.store.defragmentSlice(false)) {
+        while (!fixture.store.defragmentStep(false)) {
             // run to completion
         }
 

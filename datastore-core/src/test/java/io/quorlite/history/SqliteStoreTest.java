@@ -364,7 +364,7 @@ class SqliteStoreTest {
         DatabaseSize full = store.size();
         fixture.compact(store.position().revision());
 
-        while (!store.compactSlice(1000)) {
+        while (!store.compactStep(1000)) {
             // run to completion
         }
 
@@ -404,9 +404,9 @@ class SqliteStoreTest {
             fixture.txn("a=" + i);
         }
         fixture.compact(40);
-        store.compactSlice(3);
-        store.compactSlice(3);
-        store.compactSlice(3);
+        store.compactStep(3);
+        store.compactStep(3);
+        store.compactStep(3);
         assertThat(rows()).isBetween(12L, 49L);
 
         reopen();

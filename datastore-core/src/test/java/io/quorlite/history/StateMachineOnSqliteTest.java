@@ -92,7 +92,7 @@ class StateMachineOnSqliteTest {
                 }
                 store.commit(++index, 1, machine.stateHash());
                 if (step.sliceRows() > 0) {
-                    store.compactSlice(step.sliceRows());
+                    store.compactStep(step.sliceRows());
                 }
                 if (step.reopen()) {
                     store.save();

@@ -104,7 +104,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     void sweep() {
-        while (!store.compactSlice(3)) {
+        while (!store.compactStep(3)) {
             // run to completion
         }
     }

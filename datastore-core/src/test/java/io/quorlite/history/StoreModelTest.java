@@ -107,8 +107,8 @@ class StoreModelTest {
                 lazy.compact(revision);
             }
         } else if (step instanceof Step.Slice slice) {
-            sliced.store.compactSlice(slice.rows());
-            sliced.store.defragmentSlice(slice.rows() % 2 == 0);
+            sliced.store.compactStep(slice.rows());
+            sliced.store.defragmentStep(slice.rows() % 2 == 0);
             verify(sliced, model);
         } else if (step instanceof Step.Reopen reopen) {
             if (reopen.clean()) {

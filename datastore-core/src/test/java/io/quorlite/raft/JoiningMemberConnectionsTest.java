@@ -55,7 +55,7 @@ class JoiningMemberConnectionsTest {
             trio.stop(removed);
             Member newcomer = Trio.newMember(FOURTH);
             trio.start(newcomer, List.of(), new RaftEnvironment(Disk.local(), noting, RaftEnvironment.REAL.timers()));
-            registry(trio, leader).expected(newcomer);
+            registry(trio, leader).addJoiningMember(newcomer);
             Objects.requireNonNull(trio.raft(leader).transport()).connect(FOURTH);
             Polling.until("told", () -> registry(trio, FOURTH).isGone(removed));
 

@@ -163,7 +163,7 @@ final class MapStore implements Store {
     }
 
     @Override
-    public boolean compactSlice(int rowsMax) {
+    public boolean compactStep(int rowsMax) {
         return true;
     }
 

@@ -97,11 +97,11 @@ class LeaderTransactionsTest extends LeaderTestBase {
     @Test
     void replayStopsAtFailureWhileGroupIsBeingDiscarded() throws Exception {
         TransactionTranscript transcript = new TransactionTranscript(7, new SessionState(0, 0));
-        LeaderTransaction before = replica.begin(0).begin(7, transcript.memory());
-        transcript.ask(before, "INSERT INTO t(b) VALUES (zeroblob(100000))", List.of(), 0);
-        transcript.ask(before, "INSERT INTO t(b) VALUES ('stray')", List.of(), 0);
+        LeaderTransaction before = replica.begin(0).begin(7, transcript.sessionState());
+        transcript.executeAndRecord(before, "INSERT INTO t(b) VALUES (zeroblob(100000))", List.of(), 0);
+        transcript.executeAndRecord(before, "INSERT INTO t(b) VALUES ('stray')", List.of(), 0);
         replica.undo();
-        LeaderTransaction again = replica.begin(0).begin(7, transcript.memory());
+        LeaderTransaction again = replica.begin(0).begin(7, transcript.sessionState());
         try (Statement limit = replica.database().writer().createStatement()) {
             limit.execute("PRAGMA max_page_count = 1"); // simulates a full disk
         }

@@ -18,12 +18,12 @@ class ScheduledTransactionTest {
      */
     @Test
     void idleLimitGrowsInProportionToSlowCall() {
-        turn.worked(ScheduledTransaction.COSTLY_NANOS);
+        turn.callEnded(ScheduledTransaction.COSTLY_NANOS);
         assertThat(turn.idleLimitNanos).isEqualTo(ScheduledTransaction.IDLE_NANOS);
-        turn.worked(TimeUnit.MILLISECONDS.toNanos(60));
-        turn.worked(TimeUnit.MILLISECONDS.toNanos(1));
+        turn.callEnded(TimeUnit.MILLISECONDS.toNanos(60));
+        turn.callEnded(TimeUnit.MILLISECONDS.toNanos(1));
         assertThat(turn.idleLimitNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(600));
-        turn.worked(TimeUnit.HOURS.toNanos(1));
+        turn.callEnded(TimeUnit.HOURS.toNanos(1));
         assertThat(turn.idleLimitNanos).isEqualTo(ScheduledTransaction.IDLE_NANOS_MAX);
     }
 }

@@ -118,7 +118,7 @@ final class SimulatedSqlMember implements Replica {
                 round.rebuild();
             }
         }
-        memory = transaction.memory();
+        memory = transaction.sessionState();
         if (transaction.isRolledBack() || random.chance(0.2)) {
             round.abandon();
         } else {

@@ -104,7 +104,7 @@ class SqlDatabasesTest {
         databases.begin(Map.of(2L, 0L), 7);
         assertThat(left).exists();
 
-        databases.sweep();
+        databases.deleteDroppedFiles();
         assertThat(left).doesNotExist();
     }
 
@@ -138,7 +138,7 @@ class SqlDatabasesTest {
         databases.reconcile(Set.of(1L));
         databases.close(); // waits until the dropped database is removed
         databases.begin(Map.of(1L, 0L), 7);
-        databases.sweep();
+        databases.deleteDroppedFiles();
 
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()))

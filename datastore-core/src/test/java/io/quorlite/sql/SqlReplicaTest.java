@@ -95,7 +95,7 @@ class SqlReplicaTest {
     void deferredConstraintFailsIdenticallyOnAllMembers() throws Exception {
         commit("CREATE TABLE c(t REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
         CommitGroup wrong = make("INSERT INTO c VALUES (77)");
-        assertThat(wrong.alone()).isTrue();
+        assertThat(wrong.singleTransaction()).isTrue();
         leader.applyCommitted(wrong, 3, 1);
         follower.applyCommitted(wrong, 3, 1);
         assertThat(leader.commitError()).isEqualTo(new SqliteError(787, "FOREIGN KEY constraint failed"));
@@ -282,7 +282,7 @@ class SqlReplicaTest {
         round.finish();
         for (int i = 0; i < 2; i++) {
             round.rebuild(); // rolls back and replays
-            assertThat(leader.writer().traits("DELETE FROM brief").counts()).isTrue();
+            assertThat(leader.writer().traits("DELETE FROM brief").countsChanges()).isTrue();
         }
         leader.undo();
         assertThatThrownBy(() -> leader.writer().traits("DELETE FROM brief")).hasMessageContaining("no such table");

@@ -127,7 +127,7 @@ class StatementClassifierTest {
                 .isFalse();
         assertThat(classifier.traits("CREATE INDEX j ON u(x)").changesSchema()).isTrue();
         assertThat(classifier.traits("ANALYZE u").changesSchema()).isTrue();
-        assertThat(classifier.traits("UPDATE u SET x = changes()").asksSession())
+        assertThat(classifier.traits("UPDATE u SET x = changes()").readsSessionState())
                 .isTrue();
     }
 
@@ -150,9 +150,9 @@ class StatementClassifierTest {
      */
     @Test
     void detectsFunctionsThatMustNotReadCurrentTime() throws Exception {
-        assertThat(classifier.traits("INSERT INTO t(b) VALUES ('now')").timeless())
+        assertThat(classifier.traits("INSERT INTO t(b) VALUES ('now')").clockFreeFunctions())
                 .isEqualTo(TimeFunction.DATE.bit());
-        assertThat(classifier.traits("INSERT INTO t(b) VALUES (date('now'))").timeless())
+        assertThat(classifier.traits("INSERT INTO t(b) VALUES (date('now'))").clockFreeFunctions())
                 .isZero();
     }
 

@@ -200,8 +200,8 @@ class WriteSchedulerTest extends LeaderTestBase {
                 theirs.sequence(),
                 theirs.baseHash(),
                 theirs.resultHash() + 1,
-                theirs.alone(),
-                theirs.withoutKeys(),
+                theirs.singleTransaction(),
+                theirs.foreignKeysOff(),
                 theirs.timeMillis(),
                 theirs.transactions());
         assertThatThrownBy(() -> scheduler.applyCommitted(differs, ++index, 2)).isInstanceOf(DivergedException.class);
@@ -301,7 +301,7 @@ class WriteSchedulerTest extends LeaderTestBase {
         ClientHistory pace = new ClientHistory();
         pace.pauseNanos = TimeUnit.HOURS.toNanos(1);
         ScheduledTransaction slow = newTransaction();
-        slow.follow(pace);
+        slow.setClientHistory(pace);
         Future<String> updated = clients.submit(() -> run(slow, "UPDATE t SET b = b + 1 WHERE a = 1 RETURNING b"));
         awaitWaiting(2);
         commit(before);
@@ -326,17 +326,17 @@ class WriteSchedulerTest extends LeaderTestBase {
     void conflictRaisesIdleLimitOfFollowingTransactions() throws Exception {
         ClientHistory pace = new ClientHistory();
         ScheduledTransaction late = newTransaction();
-        late.follow(pace);
+        late.setClientHistory(pace);
         assertThat(run(late, "SELECT count(*) FROM t")).isEqualTo("0");
         write("INSERT INTO t(b) VALUES (1)");
         assertThatThrownBy(() -> run(late, "UPDATE t SET b = 2")).satisfies(kind(Kind.CONFLICT));
         for (int i = 0; i < ClientHistory.CONTENDED_TRANSACTIONS; i++) {
             ScheduledTransaction again = newTransaction();
-            again.follow(pace);
+            again.setClientHistory(pace);
             assertThat(again.idleLimitNanos).isEqualTo(ScheduledTransaction.LONG_IDLE_NANOS);
         }
         ScheduledTransaction next = newTransaction();
-        next.follow(pace);
+        next.setClientHistory(pace);
         assertThat(next.idleLimitNanos).isEqualTo(ScheduledTransaction.IDLE_NANOS);
     }
 

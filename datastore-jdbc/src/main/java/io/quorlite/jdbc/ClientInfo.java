@@ -19,10 +19,10 @@ final class ClientInfo {
     static final String READ_LEVEL = "readLevel";
     static final String TRANSACTION_MODE = "transactionMode";
 
-    private final TransactionState conversation;
+    private final TransactionState transactionState;
 
-    ClientInfo(TransactionState conversation) {
-        this.conversation = conversation;
+    ClientInfo(TransactionState transactionState) {
+        this.transactionState = transactionState;
     }
 
     /**
@@ -59,7 +59,7 @@ final class ClientInfo {
 
     void set(String name, @Nullable String value) throws SQLClientInfoException {
         try {
-            conversation.next(with(conversation.next(), name, value));
+            transactionState.next(with(transactionState.next(), name, value));
         } catch (IllegalArgumentException | SQLException e) {
             throw new SQLClientInfoException(e.getMessage(), "22023", Map.of(name, ClientInfoStatus.REASON_UNKNOWN), e);
         }
@@ -74,7 +74,7 @@ final class ClientInfo {
     }
 
     Properties get() {
-        Transaction next = conversation.next();
+        Transaction next = transactionState.next();
         Properties properties = new Properties();
         properties.setProperty(READ_LEVEL, next.reads().name().toLowerCase(Locale.ROOT));
         properties.setProperty(TRANSACTION_MODE, next.immediate() ? "immediate" : "deferred");

@@ -54,13 +54,13 @@ record ForeignKeysPragma(@Nullable Boolean wanted) {
      * Returns the result that SQLite would return for this pragma: one row with the setting for a query, and no rows
      * for an assignment.
      *
-     * @param now whether foreign keys are currently enforced
+     * @param enforced whether foreign keys are currently enforced
      */
-    Result result(boolean now) {
+    Result result(boolean enforced) {
         if (wanted != null) {
             return new Result(null, 0, null);
         }
-        List<@Nullable Object[]> row = List.<@Nullable Object[]>of(new Object[] {now ? 1L : 0L});
+        List<@Nullable Object[]> row = List.<@Nullable Object[]>of(new Object[] {enforced ? 1L : 0L});
         return new Result(
                 new Rows(List.of(new Column(NAME, null, null, false, false)), new Page(row, Page.END)), 0, null);
     }

@@ -26,8 +26,8 @@ final class NamedSavepoint implements Savepoint {
         if (connection.getAutoCommit()) {
             throw SqlExceptions.of(Condition.OTHER, "a savepoint needs a transaction; call setAutoCommit(false) first");
         }
-        TransactionState conversation = connection.transactionState();
-        NamedSavepoint savepoint = new NamedSavepoint(conversation.nextSavepoint(), conversation.transaction(), name);
+        TransactionState transactionState = connection.transactionState();
+        NamedSavepoint savepoint = new NamedSavepoint(transactionState.nextSavepoint(), transactionState.transaction(), name);
         savepoint.run(connection, "SAVEPOINT ");
         return savepoint;
     }
@@ -47,12 +47,12 @@ final class NamedSavepoint implements Savepoint {
         run(connection, "RELEASE ");
     }
 
-    private void run(SessionConnection connection, String what) throws SQLException {
+    private void run(SessionConnection connection, String command) throws SQLException {
         if (transaction != connection.transactionState().transaction()) {
             throw new SQLException("the savepoint is no longer valid: its transaction has ended", "3B001");
         }
         try (Statement statement = connection.createStatement()) {
-            statement.execute(what + GeneratedKeys.quoted("savepoint " + number));
+            statement.execute(command + GeneratedKeys.quoted("savepoint " + number));
         }
     }
 

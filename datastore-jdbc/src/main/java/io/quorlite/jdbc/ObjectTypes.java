@@ -89,12 +89,12 @@ final class ObjectTypes {
      * Truncates a column value to an integer, and checks that the result is between {@code least} and {@code most},
      * inclusive.
      */
-    private static long integer(Object value, long least, long most) {
-        if (value instanceof Long number && number >= least && number <= most) {
+    private static long integer(Object value, long min, long max) {
+        if (value instanceof Long number && number >= min && number <= max) {
             return number;
         }
         BigInteger number = decimal(value).toBigInteger();
-        if (number.compareTo(BigInteger.valueOf(least)) < 0 || number.compareTo(BigInteger.valueOf(most)) > 0) {
+        if (number.compareTo(BigInteger.valueOf(min)) < 0 || number.compareTo(BigInteger.valueOf(max)) > 0) {
             throw new IllegalArgumentException("the value is out of range");
         }
         return number.longValue();

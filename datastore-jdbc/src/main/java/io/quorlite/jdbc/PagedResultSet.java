@@ -17,7 +17,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
     private final @Nullable SessionStatement statement;
     private final List<Column> columns;
     private final RowCursor rows;
-    private @Nullable Map<String, Integer> numbers; // column indexes by lower-case label; built lazily
+    private @Nullable Map<String, Integer> columnIndexes; // column indexes by lower-case label; built lazily
     private @Nullable Object last;
     private boolean closed;
 
@@ -53,7 +53,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
                     "column index " + column + " is out of range: the column count is " + columns.size());
         }
         if (row.length < column) {
-            open();
+            requireOpen();
             throw SqlExceptions.of(
                     Condition.CURSOR_ENDED,
                     "the result set is not positioned on a row; call next() and check that it returns true");
@@ -69,7 +69,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public boolean next() throws SQLException {
-        open();
+        requireOpen();
         last = null;
         return rows.next();
     }
@@ -81,13 +81,13 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public int findColumn(String label) throws SQLException {
-        if (numbers == null) {
-            numbers = new HashMap<>();
+        if (columnIndexes == null) {
+            columnIndexes = new HashMap<>();
             for (int i = 0; i < columns.size(); i++) {
-                numbers.putIfAbsent(columns.get(i).label().toLowerCase(Locale.ROOT), i + 1);
+                columnIndexes.putIfAbsent(columns.get(i).label().toLowerCase(Locale.ROOT), i + 1);
             }
         }
-        Integer number = numbers.get(label.toLowerCase(Locale.ROOT));
+        Integer number = columnIndexes.get(label.toLowerCase(Locale.ROOT));
         if (number == null) {
             throw new SQLException("the result set has no column \"" + label + "\"", "42703");
         }
@@ -96,7 +96,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public ResultSetMetaData getMetaData() throws SQLException {
-        open();
+        requireOpen();
         return new ColumnsMetaData(columns, rows::row);
     }
 
@@ -116,7 +116,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
         return closed;
     }
 
-    private void open() throws SQLException {
+    private void requireOpen() throws SQLException {
         if (closed) {
             throw SqlExceptions.of(Condition.CURSOR_ENDED, "the result set is closed");
         }

@@ -12,7 +12,7 @@ final class RowCursor {
     private static final @Nullable Object[] NO_ROW = {};
     private static final Page NO_PAGE = new Page(List.of(), Page.END);
 
-    private final @Nullable TransactionState conversation;
+    private final @Nullable TransactionState transactionState;
     private final Object owner;
     private final Iterator<Rows> following;
     private final long limit;
@@ -26,13 +26,13 @@ final class RowCursor {
     /**
      * Creates a cursor that is positioned before the first row.
      *
-     * @param conversation the connection state through which further pages are fetched; null if there are no further
+     * @param transactionState the connection state through which further pages are fetched; null if there are no further
      *     pages
      * @param owner the JDBC statement whose {@code cancel()} can cancel a fetch
      * @param limit the maximum number of rows; 0 for no limit
      */
-    RowCursor(@Nullable TransactionState conversation, Object owner, List<Rows> results, int pageRows, long limit) {
-        this.conversation = conversation;
+    RowCursor(@Nullable TransactionState transactionState, Object owner, List<Rows> results, int pageRows, long limit) {
+        this.transactionState = transactionState;
         this.owner = owner;
         this.following = results.iterator();
         this.pageRows = pageRows;
@@ -54,8 +54,8 @@ final class RowCursor {
     /** Returns whether another row follows the current one, fetching the next page if necessary. */
     boolean hasNext() throws SQLException {
         while (next >= page.rows().size()) {
-            if (!page.last() && conversation != null) {
-                page = conversation.fetch(owner, page.cursor(), pageRows);
+            if (!page.last() && transactionState != null) {
+                page = transactionState.fetch(owner, page.cursor(), pageRows);
             } else if (following.hasNext()) {
                 page = following.next().first();
             } else {
@@ -94,9 +94,9 @@ final class RowCursor {
 
     void close() {
         finished = true;
-        if (conversation != null) {
-            conversation.discard(page.cursor());
-            following.forEachRemaining(rows -> conversation.discard(rows.first().cursor()));
+        if (transactionState != null) {
+            transactionState.discard(page.cursor());
+            following.forEachRemaining(rows -> transactionState.discard(rows.first().cursor()));
         }
         page = NO_PAGE;
         next = 0;

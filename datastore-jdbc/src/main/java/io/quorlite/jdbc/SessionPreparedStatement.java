@@ -27,8 +27,8 @@ final class SessionPreparedStatement extends SessionStatement implements Setters
     private List<@Nullable Object[]> batch = new ArrayList<>();
 
     SessionPreparedStatement(
-            SessionConnection connection, TransactionState conversation, String sql, GeneratedKeys keys) {
-        super(connection, conversation);
+            SessionConnection connection, TransactionState transactionState, String sql, GeneratedKeys keys) {
+        super(connection, transactionState);
         this.sql = sql;
         this.keys = keys;
     }

@@ -74,8 +74,8 @@ final class TransactionState {
             }
             return new Results(results);
         }
-        boolean goesOn = !autoCommit || isOpenAfter(texts, begun);
-        return call(statement, goesOn, () -> {
+        boolean expectsOpenTransaction = !autoCommit || isOpenAfter(texts, begun);
+        return call(statement, expectsOpenTransaction, () -> {
             if (ForeignKeysPragma.isIn(texts)) {
                 return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
             }
@@ -125,7 +125,7 @@ final class TransactionState {
                 part.add(text.sql());
                 continue;
             }
-            results.addAll(part(part, parameters, pageRows, timeoutMillis));
+            results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
             part.clear();
             if (pragma.wanted() != null && !session.inTransaction()) {
                 // as in SQLite, the pragma has no effect inside a transaction
@@ -133,11 +133,11 @@ final class TransactionState {
             }
             results.add(pragma.result(next.foreignKeys()));
         }
-        results.addAll(part(part, parameters, pageRows, timeoutMillis));
+        results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
         return new Results(results);
     }
 
-    private List<Result> part(List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
+    private List<Result> executeStatements(List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
             throws SessionException {
         if (texts.isEmpty()) {
             return List.of();
@@ -296,7 +296,7 @@ final class TransactionState {
         if (closed()) {
             return false;
         }
-        boolean answers = session.answers(timeoutMillis);
+        boolean responsive = session.answers(timeoutMillis);
         if (session.gaveUp()) {
             var unused = closeIfBroken(connectionLost());
             return false;
@@ -305,7 +305,7 @@ final class TransactionState {
             abortCause = new SessionException(
                     Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
         }
-        return answers;
+        return responsive;
     }
 
     /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
@@ -362,15 +362,15 @@ final class TransactionState {
      * Runs a call on the session. If the call fails and the database has thereby ended a transaction that the
      * application expects to be open, marks the transaction as aborted.
      *
-     * @param goesOn whether the application expects a transaction to be open after the call
+     * @param expectsOpenTransaction whether the application expects a transaction to be open after the call
      */
-    private <T> T call(Object statement, boolean goesOn, Call<T> call) throws SQLException {
+    private <T> T call(Object statement, boolean expectsOpenTransaction, Call<T> call) throws SQLException {
         requireOpen();
         running = statement;
         try {
             return call.run();
         } catch (SessionException e) {
-            if (goesOn && abortCause == null && !session.inTransaction()) {
+            if (expectsOpenTransaction && abortCause == null && !session.inTransaction()) {
                 abortCause = e;
             }
             throw SqlExceptions.of(closeIfBroken(e));

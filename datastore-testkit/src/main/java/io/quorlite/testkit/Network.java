@@ -102,8 +102,8 @@ final class Network implements Closeable {
     @Override
     public void close() throws IOException {
         heal(); // releases blocked proxy threads
-        for (PeerProxy door : proxies) {
-            door.close();
+        for (PeerProxy proxy : proxies) {
+            proxy.close();
         }
     }
 }

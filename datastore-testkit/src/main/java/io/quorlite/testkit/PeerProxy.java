@@ -61,7 +61,7 @@ final class PeerProxy implements Closeable {
     /** Closes the connections from or to members that have stopped. */
     void dropDead() {
         connections.stream()
-                .filter(line -> network.isEitherStopped(line.from(), number))
+                .filter(connection -> network.isEitherStopped(connection.from(), number))
                 .forEach(ProxiedConnection::drop);
     }
 
@@ -102,15 +102,15 @@ final class PeerProxy implements Closeable {
                 close(caller);
                 return;
             }
-            ProxiedConnection line =
+            ProxiedConnection connection =
                     new ProxiedConnection(caller, new Socket(InetAddress.getLoopbackAddress(), port), from);
-            connections.add(line);
+            connections.add(connection);
             dropDead(); // a member may have stopped since the check above
             caller.setTcpNoDelay(true);
-            line.member().setTcpNoDelay(true);
-            line.member().getOutputStream().write(hello);
-            begin(() -> forward(line, line.member(), caller));
-            forward(line, caller, line.member());
+            connection.member().setTcpNoDelay(true);
+            connection.member().getOutputStream().write(hello);
+            begin(() -> forward(connection, connection.member(), caller));
+            forward(connection, caller, connection.member());
         } catch (IOException e) {
             close(caller);
         } catch (InterruptedException e) {
@@ -119,13 +119,13 @@ final class PeerProxy implements Closeable {
         }
     }
 
-    private void forward(ProxiedConnection line, Socket source, Socket target) {
+    private void forward(ProxiedConnection connection, Socket source, Socket target) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
             InputStream in = source.getInputStream();
             OutputStream out = target.getOutputStream();
             for (int bytes = in.read(buffer); bytes >= 0; bytes = in.read(buffer)) {
-                network.awaitReachable(line.from(), number);
+                network.awaitReachable(connection.from(), number);
                 out.write(buffer, 0, bytes);
             }
         } catch (IOException e) {
@@ -133,8 +133,8 @@ final class PeerProxy implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            connections.remove(line);
-            line.drop();
+            connections.remove(connection);
+            connection.drop();
         }
     }
 

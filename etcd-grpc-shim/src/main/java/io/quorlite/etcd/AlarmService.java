@@ -26,12 +26,12 @@ final class AlarmService {
     private static final int LEADER_SECONDS_MAX = 2;
 
     private final Datastore store;
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
 
-    AlarmService(Datastore store, AuthInterceptor gate, ProtoMapper mapper) {
+    AlarmService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.store = store;
-        this.gate = gate;
+        this.authInterceptor = authInterceptor;
         this.mapper = mapper;
     }
 
@@ -49,7 +49,7 @@ final class AlarmService {
      * time, the future still succeeds, and this member's possibly stale alarms are listed.
      */
     private CompletableFuture<?> syncWithLeader() {
-        gate.store().rights().requireUser();
+        authInterceptor.store().rights().requireUser();
         return store.system()
                 .sync()
                 .completeOnTimeout(null, LEADER_SECONDS_MAX, TimeUnit.SECONDS)
@@ -63,7 +63,7 @@ final class AlarmService {
     }
 
     private CompletableFuture<List<Alarm>> raise(AlarmRequest request) {
-        gate.store().rights().requireRoot();
+        authInterceptor.store().rights().requireRoot();
         if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
             throw invalidArgument("alarm " + request.getAlarmValue());
         }
@@ -82,7 +82,7 @@ final class AlarmService {
     }
 
     private CompletableFuture<List<Alarm>> clear(AlarmRequest request) {
-        gate.store().rights().requireRoot();
+        authInterceptor.store().rights().requireRoot();
         Alarm alarm = alarm(request);
         return alarm == null
                 ? CompletableFuture.completedFuture(List.of())

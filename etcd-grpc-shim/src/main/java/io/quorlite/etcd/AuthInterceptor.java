@@ -89,7 +89,7 @@ final class AuthInterceptor implements ServerInterceptor {
      *
      * @throws IllegalStateException if a method of the service has no authorization rule in {@link CallRules}
      */
-    BindableService guard(BindableService service) {
+    BindableService wrap(BindableService service) {
         ServerServiceDefinition definition = ServerInterceptors.intercept(service.bindService(), this);
         definition.getMethods().stream()
                 .map(method -> method.getMethodDescriptor())
@@ -117,8 +117,8 @@ final class AuthInterceptor implements ServerInterceptor {
 
     private static @Nullable String token(Metadata headers) {
         String token = headers.get(TOKEN);
-        String shown = token == null ? headers.get(AUTHORIZATION) : token;
-        return shown != null && shown.startsWith(BEARER) ? shown.substring(BEARER.length()) : shown;
+        String presented = token == null ? headers.get(AUTHORIZATION) : token;
+        return presented != null && presented.startsWith(BEARER) ? presented.substring(BEARER.length()) : presented;
     }
 
     private Caller callerOf(CallOrigin origin) {
@@ -193,8 +193,8 @@ final class AuthInterceptor implements ServerInterceptor {
      */
     private static <Q> ServerCall.Listener<Q> defer(
             CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
-        DeferredCall<Q> late = new DeferredCall<>();
-        var unused = found.whenCompleteAsync((caller, failure) -> late.begin(serving), ClientConnection.loopOf(call));
-        return late;
+        DeferredCall<Q> deferred = new DeferredCall<>();
+        var unused = found.whenCompleteAsync((caller, failure) -> deferred.begin(serving), ClientConnection.loopOf(call));
+        return deferred;
     }
 }

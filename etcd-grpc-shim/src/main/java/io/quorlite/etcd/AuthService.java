@@ -45,14 +45,14 @@ import org.jspecify.annotations.Nullable;
 /** etcd's Auth service. Thread-safe. */
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final Datastore store;
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
     private final Passwords passwords;
     private final PasswordLogin logins;
 
-    AuthService(Datastore store, AuthInterceptor gate, ProtoMapper mapper, Passwords passwords, PasswordLogin logins) {
+    AuthService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper, Passwords passwords, PasswordLogin logins) {
         this.store = store;
-        this.gate = gate;
+        this.authInterceptor = authInterceptor;
         this.mapper = mapper;
         this.passwords = passwords;
         this.logins = logins;
@@ -63,7 +63,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <R> void change(AuthChange change, StreamObserver<R> client, Function<ResponseHeader, R> reply) {
-        StatusMapper.REPLIES.send(client, () -> gate.store().accounts().change(change), done -> reply.apply(header()));
+        StatusMapper.REPLIES.send(client, () -> authInterceptor.store().accounts().change(change), done -> reply.apply(header()));
     }
 
     /**
@@ -81,7 +81,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             change(change.apply(null), client, reply);
             return;
         }
-        var accounts = gate.store().accounts(); // get it now: the caller is known only on this thread
+        var accounts = authInterceptor.store().accounts(); // get it now: the caller is known only on this thread
         StatusMapper.REPLIES.send(
                 client,
                 () -> passwords.hash(password).thenCompose(hash -> accounts.change(change.apply(hash))),
@@ -119,11 +119,11 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().accounts().all(),
-                now -> AuthStatusResponse.newBuilder()
+                () -> authInterceptor.store().accounts().all(),
+                authState -> AuthStatusResponse.newBuilder()
                         .setHeader(header())
-                        .setEnabled(now.isEnabled())
-                        .setAuthRevision(now.revision())
+                        .setEnabled(authState.isEnabled())
+                        .setAuthRevision(authState.revision())
                         .build());
     }
 
@@ -140,7 +140,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().accounts().rolesOf(request.getName()),
+                () -> authInterceptor.store().accounts().rolesOf(request.getName()),
                 roles -> AuthUserGetResponse.newBuilder()
                         .setHeader(header())
                         .addAllRoles(roles)
@@ -151,10 +151,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().accounts().all(),
-                now -> AuthUserListResponse.newBuilder()
+                () -> authInterceptor.store().accounts().all(),
+                authState -> AuthUserListResponse.newBuilder()
                         .setHeader(header())
-                        .addAllUsers(now.users())
+                        .addAllUsers(authState.users())
                         .build());
     }
 
@@ -210,7 +210,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> client) {
         StatusMapper.REPLIES.send(
-                client, () -> gate.store().accounts().permissionsOf(request.getRole()), permissions -> {
+                client, () -> authInterceptor.store().accounts().permissionsOf(request.getRole()), permissions -> {
                     AuthRoleGetResponse.Builder reply =
                             AuthRoleGetResponse.newBuilder().setHeader(header());
                     permissions.forEach(permission -> reply.addPerm(ProtoMapper.permission(permission)));
@@ -222,10 +222,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().accounts().all(),
-                now -> AuthRoleListResponse.newBuilder()
+                () -> authInterceptor.store().accounts().all(),
+                authState -> AuthRoleListResponse.newBuilder()
                         .setHeader(header())
-                        .addAllRoles(now.roles())
+                        .addAllRoles(authState.roles())
                         .build());
     }
 
@@ -241,9 +241,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void roleGrantPermission(
             AuthRoleGrantPermissionRequest request, StreamObserver<AuthRoleGrantPermissionResponse> client) {
         change(
-                now -> AuthChange.grantPermission(
+                authState -> AuthChange.grantPermission(
                                 request.getName(), request.hasPerm() ? ProtoMapper.permission(request.getPerm()) : null)
-                        .on(now),
+                        .on(authState),
                 client,
                 header -> AuthRoleGrantPermissionResponse.newBuilder()
                         .setHeader(header)

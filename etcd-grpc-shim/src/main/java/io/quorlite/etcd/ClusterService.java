@@ -60,16 +60,16 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         StatusMapper.REPLIES.send(
                 client,
                 () -> {
-                    ExpectedMember newcomer =
+                    ExpectedMember joiningMember =
                             MemberOrders.newcomer(address(request.getPeerURLsList()), request.getIsLearner());
-                    return membership.add(newcomer).thenApply(outcome -> {
-                        require(outcome, request.getIsLearner());
-                        return newcomer;
+                    return membership.add(joiningMember).thenApply(outcome -> {
+                        requireSuccess(outcome, request.getIsLearner());
+                        return joiningMember;
                     });
                 },
-                newcomer -> MemberAddResponse.newBuilder()
+                joiningMember -> MemberAddResponse.newBuilder()
                         .setHeader(mapper.header(NO_REVISION))
-                        .setMember(member(newcomer))
+                        .setMember(member(joiningMember))
                         .addAllMembers(members())
                         .build());
     }
@@ -113,10 +113,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private <R> void change(
             StreamObserver<R> client,
-            Supplier<CompletableFuture<MemberOutcome>> order,
+            Supplier<CompletableFuture<MemberOutcome>> operation,
             Function<List<Member>, R> reply) {
-        StatusMapper.REPLIES.send(client, order, outcome -> {
-            require(outcome, false);
+        StatusMapper.REPLIES.send(client, operation, outcome -> {
+            requireSuccess(outcome, false);
             return reply.apply(members());
         });
     }
@@ -129,8 +129,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     /** Throws etcd's error for the outcome of a membership change, unless the change succeeded. */
-    private static void require(MemberOutcome outcome, boolean learner) {
-        Status refusal = switch (outcome) {
+    private static void requireSuccess(MemberOutcome outcome, boolean learner) {
+        Status status = switch (outcome) {
             case DONE -> Status.OK;
             case NO_SUCH_MEMBER -> Status.NOT_FOUND.withDescription("etcdserver: member not found");
             case NOT_A_LEARNER ->
@@ -150,8 +150,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         "cannot add a member: this member was started without a peer address, so no other member"
                                 + " can reach it");
         };
-        if (!refusal.isOk()) {
-            throw refusal.asRuntimeException();
+        if (!status.isOk()) {
+            throw status.asRuntimeException();
         }
     }
 
@@ -164,7 +164,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
      * Returns the cluster's members, including those that were added but have not started yet, sorted by ID as in etcd.
      */
     private List<Member> members() {
-        Stream<Member> there = store.members().stream()
+        Stream<Member> started = store.members().stream()
                 .map(member -> Member.newBuilder()
                         .setID(member.id())
                         .setName(member.name())
@@ -173,7 +173,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setIsLearner(member.learner())
                         .build());
         Stream<Member> expected = membership.expected().stream().map(this::member);
-        return Stream.concat(there, expected)
+        return Stream.concat(started, expected)
                 .sorted((one, other) -> Long.compareUnsigned(one.getID(), other.getID()))
                 .toList();
     }

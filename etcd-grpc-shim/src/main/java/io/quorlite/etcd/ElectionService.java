@@ -29,30 +29,30 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final ProtoMapper mapper;
     private final WaitingCalls calls;
 
-    ElectionService(AuthInterceptor gate, ProtoMapper mapper) {
+    ElectionService(AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.mapper = mapper;
-        this.calls = new WaitingCalls(gate, "election: not leader");
+        this.calls = new WaitingCalls(authInterceptor, "election: not leader");
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
-        calls.awaitTurn(
+        calls.awaitAcquisition(
                 client,
                 calls.queue(ProtoMapper.bytes(request.getName())),
                 request.getLease(),
                 ProtoMapper.bytes(request.getValue()),
-                turn -> elected(request, turn));
+                acquired -> elected(request, acquired));
     }
 
-    private CampaignResponse elected(CampaignRequest request, Waiter.Acquired turn) {
-        QueueEntry place = turn.place();
+    private CampaignResponse elected(CampaignRequest request, Waiter.Acquired acquired) {
+        QueueEntry entry = acquired.entry();
         return CampaignResponse.newBuilder()
-                .setHeader(mapper.header(turn.arrived()))
+                .setHeader(mapper.header(acquired.arrived()))
                 .setLeader(LeaderKey.newBuilder()
                         .setName(request.getName())
-                        .setKey(ProtoMapper.byteString(place.key()))
-                        .setRev(place.since())
-                        .setLease(place.lease()))
+                        .setKey(ProtoMapper.byteString(entry.key()))
+                        .setRev(entry.createRevision())
+                        .setLease(entry.lease()))
                 .build();
     }
 
@@ -63,7 +63,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                         client,
                         () -> queue(request.getLeader())
                                 .setValue(
-                                        place(request.hasLeader(), request.getLeader()),
+                                        queueEntry(request.hasLeader(), request.getLeader()),
                                         ProtoMapper.bytes(request.getValue())),
                         revision -> ProclaimResponse.newBuilder()
                                 .setHeader(mapper.header(revision))
@@ -75,7 +75,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         calls.replies()
                 .send(
                         client,
-                        () -> queue(request.getLeader()).leave(place(request.hasLeader(), request.getLeader())),
+                        () -> queue(request.getLeader()).leave(queueEntry(request.hasLeader(), request.getLeader())),
                         revision -> ResignResponse.newBuilder()
                                 .setHeader(mapper.header(revision))
                                 .build());
@@ -85,7 +85,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         return calls.queue(ProtoMapper.bytes(leader.getName()));
     }
 
-    private static QueueEntry place(boolean given, LeaderKey leader) {
+    private static QueueEntry queueEntry(boolean given, LeaderKey leader) {
         if (!given) {
             throw error("\"leader\" field must be provided");
         }

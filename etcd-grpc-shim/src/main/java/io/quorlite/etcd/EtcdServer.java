@@ -24,20 +24,20 @@ public final class EtcdServer implements AutoCloseable {
 
     private final EtcdServices services;
     private final CallCounts calls;
-    private final ResponseMemoryLimiter answers;
+    private final ResponseMemoryLimiter responseMemory;
     private final GrpcServer server;
     private final ClientLimits limits;
 
     private EtcdServer(
             EtcdServices services,
             CallCounts calls,
-            ResponseMemoryLimiter answers,
+            ResponseMemoryLimiter responseMemory,
             GrpcServer server,
             ClientLimits limits) {
         this.limits = limits;
         this.services = services;
         this.calls = calls;
-        this.answers = answers;
+        this.responseMemory = responseMemory;
         this.server = server;
     }
 
@@ -52,10 +52,10 @@ public final class EtcdServer implements AutoCloseable {
         ClientLimits clients = config.clientLimits();
         ReplicationView replication = new ReplicationView(
                 store::recentReplication, () -> store.status().replication());
-        ResponseMemoryLimiter answers = new ResponseMemoryLimiter(clients.answerBytesMax());
+        ResponseMemoryLimiter responseMemory = new ResponseMemoryLimiter(clients.answerBytesMax());
         CallCounts calls = new CallCounts();
-        EtcdServices services = new EtcdServices(store, config, replication, answers, calls, clients.watchBytesMax());
-        GrpcServer server = GrpcServer.start(config.port(clients), replication, answers, calls, List.of(services));
+        EtcdServices services = new EtcdServices(store, config, replication, responseMemory, calls, clients.watchBytesMax());
+        GrpcServer server = GrpcServer.start(config.port(clients), replication, responseMemory, calls, List.of(services));
         try {
             if (config.watchProgressInterval() != null) {
                 store.watchProgressInterval(config.watchProgressInterval());
@@ -65,7 +65,7 @@ public final class EtcdServer implements AutoCloseable {
             throw e;
         }
         LOG.info("serving the etcd {} API on {}", config.version(), server.addresses());
-        return new EtcdServer(services, calls, answers, server, clients);
+        return new EtcdServer(services, calls, responseMemory, server, clients);
     }
 
     /** Returns the counters of client calls that the metrics endpoint reports. */
@@ -85,7 +85,7 @@ public final class EtcdServer implements AutoCloseable {
 
     /** Returns the size in bytes of the responses that clients have not read yet. */
     public long unreadBytes() {
-        return answers.bytes();
+        return responseMemory.bytes();
     }
 
     /** Returns the size in bytes of the events that are queued for watch clients. */

@@ -44,40 +44,40 @@ final class EtcdServices implements ServiceFamily {
             Datastore store,
             EtcdServerConfig config,
             ReplicationView replication,
-            ResponseMemoryLimiter answers,
+            ResponseMemoryLimiter responseMemory,
             CallCounts calls,
             long watchBytesMax) {
         DatastoreStatus status = store.status();
         NodeIdentity identity =
                 new NodeIdentity(status.clusterId(), status.replication().memberId(), replication::term);
         RequestLimits limits = new RequestLimits(config.requestBytesMax());
-        ProtoMapper mapper = new ProtoMapper(identity, answers);
+        ProtoMapper mapper = new ProtoMapper(identity, responseMemory);
         AccessConfig access = config.access();
         CallerTokens tokens = access.tokens().tokens(store.logins());
-        AuthInterceptor gate = new AuthInterceptor(store, access, tokens);
+        AuthInterceptor authInterceptor = new AuthInterceptor(store, access, tokens);
         Passwords passwords = new Passwords(access.bcryptCost());
         this.auth =
-                new AuthService(store, gate, mapper, passwords, new PasswordLogin(store.logins(), passwords, tokens));
+                new AuthService(store, authInterceptor, mapper, passwords, new PasswordLogin(store.logins(), passwords, tokens));
         this.watches = new WatchService(
-                gate::watch,
+                authInterceptor::watch,
                 new WatchEncoder(identity, limits.messageBytesMax()),
                 WatchService.QUEUE_BYTES_MAX,
                 watchBytesMax);
-        this.maintenance = new MaintenanceService(store, gate, mapper, config);
-        this.locks = new LockService(gate, mapper);
-        this.elections = new ElectionService(gate, mapper);
+        this.maintenance = new MaintenanceService(store, authInterceptor, mapper, config);
+        this.locks = new LockService(authInterceptor, mapper);
+        this.elections = new ElectionService(authInterceptor, mapper);
         this.sql = new SessionService(
                 new SessionHost(store.databases()::source, HostLimits.ofThisProcess()),
                 () -> {
-                    StoreClient client = gate.store();
+                    StoreClient client = authInterceptor.store();
                     // checked on every SQL call, so that revoking root affects open sessions
                     return () -> client.rights().requireRoot();
                 },
                 StatusMapper::of);
         this.services = Stream.<BindableService>of(
-                        new LazyService("etcdserverpb.KV", new KvService(gate, mapper, limits, answers)::definition),
+                        new LazyService("etcdserverpb.KV", new KvService(authInterceptor, mapper, limits, responseMemory)::definition),
                         new LazyService("etcdserverpb.Watch", watches),
-                        new LazyService("etcdserverpb.Lease", new LeaseService(store, gate, mapper)),
+                        new LazyService("etcdserverpb.Lease", new LeaseService(store, authInterceptor, mapper)),
                         new LazyService("etcdserverpb.Cluster", new ClusterService(store, mapper)),
                         new LazyService("etcdserverpb.Maintenance", maintenance),
                         new LazyService("etcdserverpb.Auth", auth),
@@ -87,7 +87,7 @@ final class EtcdServices implements ServiceFamily {
                         new LazyService("grpc.health.v1.Health", new HealthService()),
                         new LazyService("grpc.reflection.v1.ServerReflection", ProtoReflectionServiceV1.newInstance()),
                         new LazyService("grpc.reflection.v1alpha.ServerReflection", legacyReflection()))
-                .map(gate::guard)
+                .map(authInterceptor::wrap)
                 .toList();
         EtcdMetrics metrics = new EtcdMetrics(store, calls, config.version(), config.clusterVersion());
         Map<String, Probe> all = new Probes(new StoreProbes(store), config.version(), config.clusterVersion()).byPath();

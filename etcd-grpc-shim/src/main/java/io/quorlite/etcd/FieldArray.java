@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * shares its array or consists of several arrays is copied. An instance is used only once.
  */
 final class FieldArray extends ByteOutput {
-    private byte @Nullable [] whole;
+    private byte @Nullable [] backingArray;
 
     private FieldArray() {}
 
@@ -28,32 +28,32 @@ final class FieldArray extends ByteOutput {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // nothing here does I/O
         }
-        byte[] array = taken.whole;
+        byte[] array = taken.backingArray;
         return Bytes.wrap(array != null && array.length == field.size() ? array : field.toByteArray());
     }
 
     @Override
     public void writeLazy(byte[] value, int offset, int length) {
-        whole = offset == 0 && length == value.length ? value : null;
+        backingArray = offset == 0 && length == value.length ? value : null;
     }
 
     @Override
     public void write(byte value) {
-        whole = null;
+        backingArray = null;
     }
 
     @Override
     public void write(byte[] value, int offset, int length) {
-        whole = null;
+        backingArray = null;
     }
 
     @Override
     public void write(ByteBuffer value) {
-        whole = null;
+        backingArray = null;
     }
 
     @Override
     public void writeLazy(ByteBuffer value) {
-        whole = null;
+        backingArray = null;
     }
 }

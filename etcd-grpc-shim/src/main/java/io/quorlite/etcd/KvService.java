@@ -30,16 +30,16 @@ import java.util.Set;
 
 /** etcd's KV service. As in etcd, a request's structure is validated before its size. Thread-safe. */
 final class KvService extends KVGrpc.KVImplBase {
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
     private final RequestLimits limits;
-    private final ResponseMemoryLimiter answers;
+    private final ResponseMemoryLimiter responseMemory;
 
-    KvService(AuthInterceptor gate, ProtoMapper mapper, RequestLimits limits, ResponseMemoryLimiter answers) {
-        this.gate = gate;
+    KvService(AuthInterceptor authInterceptor, ProtoMapper mapper, RequestLimits limits, ResponseMemoryLimiter responseMemory) {
+        this.authInterceptor = authInterceptor;
         this.mapper = mapper;
         this.limits = limits;
-        this.answers = answers;
+        this.responseMemory = responseMemory;
     }
 
     /**
@@ -81,7 +81,7 @@ final class KvService extends KVGrpc.KVImplBase {
         }
         new RangeStreamCall(
                         (ServerCallStreamObserver<EncodedReply>) client,
-                        gate.store(),
+                        authInterceptor.store(),
                         mapper::rangeEncoder,
                         range,
                         ProtoMapper.level(request.getSerializable()))
@@ -91,7 +91,7 @@ final class KvService extends KVGrpc.KVImplBase {
     private void rangeEncoded(RangeRequest request, StreamObserver<EncodedReply> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store()
+                () -> authInterceptor.store()
                         .range(
                                 ProtoMapper.range(request),
                                 ProtoMapper.level(request.getSerializable()),
@@ -106,7 +106,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 () -> {
                     Op.Put put = ProtoMapper.put(request);
                     limits.checkWrite(request);
-                    return gate.store().put(put);
+                    return authInterceptor.store().put(put);
                 },
                 mapper::reply);
     }
@@ -118,7 +118,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 () -> {
                     Op.DeleteRange delete = ProtoMapper.deleteRange(request);
                     limits.checkWrite(request);
-                    return gate.store().delete(delete);
+                    return authInterceptor.store().delete(delete);
                 },
                 mapper::reply);
     }
@@ -132,7 +132,7 @@ final class KvService extends KVGrpc.KVImplBase {
                     if (!txn.isReadOnly()) {
                         limits.checkWrite(request);
                     }
-                    return gate.store().txn(txn, ProtoMapper.txnLevel(request));
+                    return authInterceptor.store().txn(txn, ProtoMapper.txnLevel(request));
                 },
                 ProtoMapper.isReadOnly(request) ? this::replyToRead : mapper::reply);
     }
@@ -143,7 +143,7 @@ final class KvService extends KVGrpc.KVImplBase {
      */
     private TxnResponse replyToRead(TxnResult result) {
         TxnResponse reply = mapper.reply(result);
-        answers.requireCapacity(reply.getSerializedSize());
+        responseMemory.requireCapacity(reply.getSerializedSize());
         return reply;
     }
 
@@ -151,7 +151,7 @@ final class KvService extends KVGrpc.KVImplBase {
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().compact(request.getRevision(), request.getPhysical()),
+                () -> authInterceptor.store().compact(request.getRevision(), request.getPhysical()),
                 revision -> CompactionResponse.newBuilder()
                         .setHeader(mapper.header(revision))
                         .build());

@@ -26,12 +26,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long NO_LEASE_TTL = -1;
 
     private final Datastore store;
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
 
-    LeaseService(Datastore store, AuthInterceptor gate, ProtoMapper mapper) {
+    LeaseService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.store = store;
-        this.gate = gate;
+        this.authInterceptor = authInterceptor;
         this.mapper = mapper;
     }
 
@@ -39,7 +39,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().grantLease(request.getID(), request.getTTL()),
+                () -> authInterceptor.store().grantLease(request.getID(), request.getTTL()),
                 lease -> LeaseGrantResponse.newBuilder()
                         .setHeader(mapper.header(store.revision()))
                         .setID(lease.id())
@@ -51,7 +51,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().revokeLease(request.getID()),
+                () -> authInterceptor.store().revokeLease(request.getID()),
                 revision -> LeaseRevokeResponse.newBuilder()
                         .setHeader(mapper.header(revision))
                         .build());
@@ -66,13 +66,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> gate.store().leaseTimeToLive(request.getID(), request.getKeys()),
+                () -> authInterceptor.store().leaseTimeToLive(request.getID(), request.getKeys()),
                 lease -> timeToLive(request, lease));
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
-        StatusMapper.REPLIES.send(client, gate.store()::leases, this::leases);
+        StatusMapper.REPLIES.send(client, authInterceptor.store()::leases, this::leases);
     }
 
     private LeaseTimeToLiveResponse timeToLive(
@@ -106,7 +106,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
      */
     private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
-        private final StoreClient caller = gate.store();
+        private final StoreClient caller = authInterceptor.store();
         private boolean responsePending;
         /** Whether the next keep-alive request must be read as soon as the client has read its pending responses. */
         private boolean requestDue;

@@ -14,26 +14,26 @@ final class LockService extends LockGrpc.LockImplBase {
     /** The full name of the Lock RPC, whose calls may wait indefinitely to acquire a lock. */
     static final String BLOCKING_METHOD = "v3lockpb.Lock/Lock";
 
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
     private final WaitingCalls calls;
 
-    LockService(AuthInterceptor gate, ProtoMapper mapper) {
-        this.gate = gate;
+    LockService(AuthInterceptor authInterceptor, ProtoMapper mapper) {
+        this.authInterceptor = authInterceptor;
         this.mapper = mapper;
-        this.calls = new WaitingCalls(gate, "mutex: session is expired");
+        this.calls = new WaitingCalls(authInterceptor, "mutex: session is expired");
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> client) {
-        calls.awaitTurn(
+        calls.awaitAcquisition(
                 client,
                 calls.queue(ProtoMapper.bytes(request.getName())),
                 request.getLease(),
                 null,
-                turn -> LockResponse.newBuilder()
-                        .setHeader(mapper.header(turn.revision()))
-                        .setKey(ProtoMapper.byteString(turn.place().key()))
+                acquired -> LockResponse.newBuilder()
+                        .setHeader(mapper.header(acquired.revision()))
+                        .setKey(ProtoMapper.byteString(acquired.entry().key()))
                         .build());
     }
 
@@ -43,7 +43,7 @@ final class LockService extends LockGrpc.LockImplBase {
         calls.replies()
                 .send(
                         client,
-                        () -> gate.store().delete(new Op.DeleteRange(key, false)),
+                        () -> authInterceptor.store().delete(new Op.DeleteRange(key, false)),
                         deleted -> UnlockResponse.newBuilder()
                                 .setHeader(mapper.header(deleted.revision()))
                                 .build());

@@ -75,11 +75,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             new SynchronousQueue<>(),
             new DefaultThreadFactory("etcd-snapshot", true));
 
-    MaintenanceService(Datastore store, AuthInterceptor gate, ProtoMapper mapper, EtcdServerConfig config) {
+    MaintenanceService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper, EtcdServerConfig config) {
         this.store = store;
         this.mapper = mapper;
         this.config = config;
-        this.alarms = new AlarmService(store, gate, mapper);
+        this.alarms = new AlarmService(store, authInterceptor, mapper);
     }
 
     @Override
@@ -182,10 +182,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
-        FileStreamer<SnapshotResponse> sent = new FileStreamer<>(
+        FileStreamer<SnapshotResponse> streamer = new FileStreamer<>(
                 (ServerCallStreamObserver<SnapshotResponse>) client, this::snapshotChunk, SNAPSHOT_IDLE_TIMEOUT);
         try {
-            snapshots.execute(() -> sent.send(store::openEtcdSnapshot));
+            snapshots.execute(() -> streamer.send(store::openEtcdSnapshot));
         } catch (RejectedExecutionException full) {
             client.onError(StatusMapper.of(DatastoreException.Kind.OVERLOADED).asRuntimeException());
         }

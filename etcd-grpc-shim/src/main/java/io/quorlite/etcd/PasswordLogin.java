@@ -49,8 +49,8 @@ final class PasswordLogin {
         if (hash == null) {
             return CompletableFuture.failedFuture(StatusMapper.NO_PASSWORD_USER.asRuntimeException());
         }
-        return passwords.matches(password, hash, call).thenCompose(right -> {
-            if (!right) {
+        return passwords.matches(password, hash, call).thenCompose(matches -> {
+            if (!matches) {
                 return CompletableFuture.failedFuture(failed(user));
             }
             return tokens.issue(user, credentials.revision())

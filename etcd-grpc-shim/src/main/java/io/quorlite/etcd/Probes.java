@@ -68,9 +68,9 @@ final class Probes {
         for (Map.Entry<String, Supplier<CompletableFuture<String>>> check : group.entrySet()) {
             if (group.size() == 1 || !excluded.contains(check.getKey())) {
                 // Run the checks sequentially, so that a health request adds little load to an overloaded node.
-                lines = lines.thenCompose(so -> check.getValue().get().thenApply(problem -> {
-                    so.add(line(check.getKey(), problem));
-                    return so;
+                lines = lines.thenCompose(linesSoFar -> check.getValue().get().thenApply(problem -> {
+                    linesSoFar.add(line(check.getKey(), problem));
+                    return linesSoFar;
                 }));
             }
         }

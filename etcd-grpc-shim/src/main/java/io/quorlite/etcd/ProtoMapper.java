@@ -57,12 +57,12 @@ final class ProtoMapper {
     /**
      * Creates the mapper.
      *
-     * @param answers limits the memory of responses that clients have not read yet; encoded range responses count
+     * @param responseMemory limits the memory of responses that clients have not read yet; encoded range responses count
      *     against it
      */
-    ProtoMapper(NodeIdentity identity, ResponseMemoryLimiter answers) {
+    ProtoMapper(NodeIdentity identity, ResponseMemoryLimiter responseMemory) {
         this.identity = identity;
-        this.replyChunks = new ResponseChunkPool(answers);
+        this.replyChunks = new ResponseChunkPool(responseMemory);
     }
 
     // requests

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * client cancels it or the server stops. Thread-safe.
  */
 final class WaitingCalls {
-    private final AuthInterceptor gate;
+    private final AuthInterceptor authInterceptor;
     private final String keyLostMessage;
     private final UnaryReplies replies = new UnaryReplies(this::status);
     /** One action for each open lock or election call, which aborts that call when the server stops. */
@@ -32,8 +32,8 @@ final class WaitingCalls {
      * @param keyLostMessage the error message for a client whose key in the lock's or election's wait queue no longer
      *     exists
      */
-    WaitingCalls(AuthInterceptor gate, String keyLostMessage) {
-        this.gate = gate;
+    WaitingCalls(AuthInterceptor authInterceptor, String keyLostMessage) {
+        this.authInterceptor = authInterceptor;
         this.keyLostMessage = keyLostMessage;
     }
 
@@ -42,7 +42,7 @@ final class WaitingCalls {
      * call's user.
      */
     WaitQueue queue(Bytes name) {
-        return new WaitQueue(gate.store(), name);
+        return new WaitQueue(authInterceptor.store(), name);
     }
 
     /**
@@ -57,27 +57,27 @@ final class WaitingCalls {
      * Adds the client to the wait queue of a lock or election, and responds once the client is first in the queue, that
      * is, holds the lock or has won the election. See {@link Waiter#await}.
      */
-    <R> void awaitTurn(
+    <R> void awaitAcquisition(
             StreamObserver<R> client,
-            WaitQueue line,
+            WaitQueue waitQueue,
             long lease,
-            @Nullable Bytes says,
+            @Nullable Bytes value,
             Function<Waiter.Acquired, R> reply) {
         ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) client;
-        Waiter turn = Waiter.await(gate.store(), line, lease, says, UnaryReplies.loop());
-        Runnable end = () -> turn.cancel(StatusMapper.STOPPED.asRuntimeException());
+        Waiter waiter = Waiter.await(authInterceptor.store(), waitQueue, lease, value, UnaryReplies.loop());
+        Runnable end = () -> waiter.cancel(StatusMapper.STOPPED.asRuntimeException());
         cancellers.add(end);
         replies.send(
                 client,
                 () -> {
                     call.setOnCancelHandler(end);
-                    return turn.acquired().whenComplete((come, failure) -> cancellers.remove(end));
+                    return waiter.acquired().whenComplete((acquired, failure) -> cancellers.remove(end));
                 },
-                come -> {
-                    if (!call.isCancelled() && !turn.markReported()) {
+                acquired -> {
+                    if (!call.isCancelled() && !waiter.markReported()) {
                         throw StatusMapper.STOPPED.asRuntimeException();
                     }
-                    return reply.apply(come);
+                    return reply.apply(acquired);
                 });
     }
 
@@ -85,10 +85,10 @@ final class WaitingCalls {
      * Streams each new leader of an election (the first entry of its wait queue) to {@code client}, with flow control,
      * until the client cancels.
      */
-    <R> void streamHolders(StreamObserver<R> client, WaitQueue line, Function<HolderObserver.Holder, R> reply) {
+    <R> void streamHolders(StreamObserver<R> client, WaitQueue waitQueue, Function<HolderObserver.Holder, R> reply) {
         Executor loop = UnaryReplies.loop();
         new HolderStream<>(
-                        (ServerCallStreamObserver<R>) client, new HolderObserver(gate.store(), line, loop), reply, loop)
+                        (ServerCallStreamObserver<R>) client, new HolderObserver(authInterceptor.store(), waitQueue, loop), reply, loop)
                 .begin();
     }
 

@@ -224,16 +224,16 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             if (message instanceof WatchMessage.Events events) {
                 return fragmented.contains(events.watchId());
             }
-            if (message instanceof WatchMessage.Created answer) {
+            if (message instanceof WatchMessage.Created response) {
                 if (Boolean.TRUE.equals(pendingCreates.poll())) {
-                    fragmented.add(answer.watchId());
+                    fragmented.add(response.watchId());
                 }
             } else if (message instanceof WatchMessage.Rejected) {
                 pendingCreates.poll();
-            } else if (message instanceof WatchMessage.Cancelled answer) {
-                fragmented.remove(answer.watchId());
-            } else if (message instanceof WatchMessage.Compacted answer) {
-                fragmented.remove(answer.watchId());
+            } else if (message instanceof WatchMessage.Cancelled response) {
+                fragmented.remove(response.watchId());
+            } else if (message instanceof WatchMessage.Compacted response) {
+                fragmented.remove(response.watchId());
             }
             return false;
         }

@@ -66,9 +66,9 @@ final class WatchQueue {
     }
 
     synchronized boolean hasCapacity() {
-        boolean room = bytes < bytesMax && !closed && !memory.isFull();
-        capacityAwaited |= !room;
-        return room;
+        boolean available = bytes < bytesMax && !closed && !memory.isFull();
+        capacityAwaited |= !available;
+        return available;
     }
 
     void offer(Collection<EncodedReply> more) {

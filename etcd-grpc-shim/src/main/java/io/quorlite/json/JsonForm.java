@@ -72,7 +72,7 @@ public final class JsonForm implements HttpEncoding {
                 return List.of(new byte[0]);
             }
             body.reset();
-            memory.accept(bytesToRead(text(body), many));
+            memory.accept(estimateParseBytes(text(body), many));
             body.reset();
             return many ? messages(type, text(body)) : List.of(message(type, text(body)));
         } catch (IOException | JsonParseException e) {
@@ -107,7 +107,7 @@ public final class JsonForm implements HttpEncoding {
      * Estimates the heap needed to parse a JSON request body, by counting its values. A body of many small values can
      * need a hundred times its own size.
      */
-    private static long bytesToRead(Reader text, boolean many) throws IOException {
+    private static long estimateParseBytes(Reader text, boolean many) throws IOException {
         JsonReader json = new JsonReader(text);
         json.setStrictness(Strictness.LENIENT); // as lenient as protobuf's JSON parser, which reads the body next
         long values = 0;

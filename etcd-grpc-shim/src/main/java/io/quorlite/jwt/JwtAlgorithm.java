@@ -76,14 +76,14 @@ enum JwtAlgorithm {
         return signature.sign();
     }
 
-    boolean verify(Key key, byte[] text, byte[] by) throws GeneralSecurityException {
+    boolean verify(Key key, byte[] text, byte[] signatureBytes) throws GeneralSecurityException {
         if (isSymmetric()) {
-            return MessageDigest.isEqual(hmac(key, text), by);
+            return MessageDigest.isEqual(hmac(key, text), signatureBytes);
         }
         Signature signature = signature();
         signature.initVerify((PublicKey) key);
         signature.update(text);
-        return signature.verify(by);
+        return signature.verify(signatureBytes);
     }
 
     private byte[] hmac(Key key, byte[] text) throws GeneralSecurityException {

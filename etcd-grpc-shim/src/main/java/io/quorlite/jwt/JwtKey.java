@@ -33,14 +33,14 @@ public final class JwtKey {
      * Creates a JWT key.
      *
      * @param method the RFC 7518 algorithm name: HS, RS, PS or ES with 256, 384 or 512
-     * @param own the signing key: a PEM private key, or any secret bytes for HS; null for a key that only verifies
+     * @param privateKey the signing key: a PEM private key, or any secret bytes for HS; null for a key that only verifies
      *     tokens
-     * @param open the PEM public key or certificate; null to derive it from the private key
+     * @param publicKey the PEM public key or certificate; null to derive it from the private key
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */
-    public static JwtKey of(String method, byte @Nullable [] own, byte @Nullable [] open) {
+    public static JwtKey of(String method, byte @Nullable [] privateKey, byte @Nullable [] publicKey) {
         JwtAlgorithm known = JwtAlgorithm.of(method);
-        JwtKey key = known.isSymmetric() ? shared(known, own) : pair(known, own, open);
+        JwtKey key = known.isSymmetric() ? shared(known, privateKey) : pair(known, privateKey, publicKey);
         if (key.canSign() && key.verify(key.sign(new JsonObject())).isEmpty()) {
             throw new IllegalArgumentException("the public key does not match the private key");
         }
@@ -56,13 +56,13 @@ public final class JwtKey {
         return new JwtKey(method, key, key);
     }
 
-    private static JwtKey pair(JwtAlgorithm method, byte @Nullable [] own, byte @Nullable [] open) {
+    private static JwtKey pair(JwtAlgorithm method, byte @Nullable [] privateKey, byte @Nullable [] publicKey) {
         PemKeys keys = new PemKeys(method.keyAlgorithm());
         JwtKey key;
-        if (own != null) {
-            key = new JwtKey(method, keys.privateKey(own), open == null ? keys.publicKeyOf(own) : keys.publicKey(open));
-        } else if (open != null) {
-            key = new JwtKey(method, null, keys.publicKey(open));
+        if (privateKey != null) {
+            key = new JwtKey(method, keys.privateKey(privateKey), publicKey == null ? keys.publicKeyOf(privateKey) : keys.publicKey(publicKey));
+        } else if (publicKey != null) {
+            key = new JwtKey(method, null, keys.publicKey(publicKey));
         } else {
             throw new IllegalArgumentException(
                     method.name() + " needs a private key to sign tokens, or a public key to only verify them");

@@ -96,11 +96,11 @@ record PemKeys(String algorithm) {
         return new PrivateKeyInfo(new AlgorithmIdentifier(algorithm, parameters), key);
     }
 
-    private static AsymmetricKeyParameter publicParameters(AsymmetricKeyParameter own) {
-        if (own instanceof RSAPrivateCrtKeyParameters key) {
+    private static AsymmetricKeyParameter publicParameters(AsymmetricKeyParameter privateKey) {
+        if (privateKey instanceof RSAPrivateCrtKeyParameters key) {
             return new RSAKeyParameters(false, key.getModulus(), key.getPublicExponent());
         }
-        if (own instanceof ECPrivateKeyParameters key) {
+        if (privateKey instanceof ECPrivateKeyParameters key) {
             return new ECPublicKeyParameters(key.getParameters().getG().multiply(key.getD()), key.getParameters());
         }
         throw new IllegalArgumentException("the key is neither an RSA nor an EC key");

@@ -77,8 +77,8 @@ public final class CallCounts extends ServerStreamTracer.Factory {
         if (method == null) {
             return UNCOUNTED;
         }
-        CallListener hearing = listener;
-        return hearing == null ? new Call(method) : new ObservedCall(method, hearing, headers.get(TRACE_PARENT));
+        CallListener currentListener = listener;
+        return currentListener == null ? new Call(method) : new ObservedCall(method, currentListener, headers.get(TRACE_PARENT));
     }
 
     /** The metrics of one gRPC method. */

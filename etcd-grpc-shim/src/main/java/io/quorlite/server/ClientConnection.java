@@ -45,7 +45,7 @@ public final class ClientConnection {
 
     private final Channel channel;
     private final @Nullable GrpcHttp2ConnectionHandler http2;
-    private final ResponseMemoryLimiter all;
+    private final ResponseMemoryLimiter responseMemory;
     private final AtomicLong unread = new AtomicLong();
     /**
      * The calls whose large response may still be unread, by HTTP/2 stream ID. {@link #isStalled} checks each of them
@@ -56,10 +56,10 @@ public final class ClientConnection {
     private volatile boolean taken;
     private int stalledChecks; // consecutive checks in which the client read nothing; used only by the checking thread
 
-    private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
+    private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter responseMemory) {
         this.channel = channel;
         this.http2 = http2;
-        this.all = all;
+        this.responseMemory = responseMemory;
     }
 
     /**
@@ -69,10 +69,10 @@ public final class ClientConnection {
      * @param http2 the connection's HTTP/2 handler; null for an HTTP/1.1 connection
      */
     static ClientConnection open(
-            Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter all) {
-        ClientConnection connection = new ClientConnection(channel, http2, all);
-        all.add(connection);
-        var unused = channel.closeFuture().addListener(closed -> all.remove(connection));
+            Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter responseMemory) {
+        ClientConnection connection = new ClientConnection(channel, http2, responseMemory);
+        responseMemory.add(connection);
+        var unused = channel.closeFuture().addListener(closed -> responseMemory.remove(connection));
         return connection;
     }
 
@@ -162,20 +162,20 @@ public final class ClientConnection {
         if (!taken) {
             taken = true;
         }
-        Unread answer = large.isEmpty() ? null : large.get(stream);
-        if (answer != null) {
-            answer.progressed = true;
+        Unread response = large.isEmpty() ? null : large.get(stream);
+        if (response != null) {
+            response.progressed = true;
         }
     }
 
     void sent(long bytes) {
         unread.addAndGet(bytes);
-        all.count(bytes);
+        responseMemory.count(bytes);
     }
 
     void taken(long bytes) {
         unread.addAndGet(-bytes);
-        all.count(-bytes);
+        responseMemory.count(-bytes);
         if (!taken) {
             taken = true;
         }
@@ -203,19 +203,19 @@ public final class ClientConnection {
     /**
      * Closes the connection to reclaim the memory of the responses that the client has not read.
      *
-     * @param why the explanation sent to the client in the HTTP/2 GOAWAY frame
+     * @param clientMessage the explanation sent to the client in the HTTP/2 GOAWAY frame
      */
-    void evict(String why) {
-        close("the client left " + (unreadBytes() >> 10) + " KiB of responses unread", why);
+    void evict(String clientMessage) {
+        close("the client left " + (unreadBytes() >> 10) + " KiB of responses unread", clientMessage);
     }
 
     /**
      * Closes the connection without waiting for calls in flight.
      *
      * @param reason the explanation for the server's log
-     * @param why the explanation sent to the client in the HTTP/2 GOAWAY frame
+     * @param clientMessage the explanation sent to the client in the HTTP/2 GOAWAY frame
      */
-    void close(String reason, String why) {
+    void close(String reason, String clientMessage) {
         LOG.warn("closing the connection from {} because {}", channel.remoteAddress(), reason);
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext context =
@@ -228,11 +228,11 @@ public final class ClientConnection {
             }
             // Send GOAWAY with NO_ERROR. With an HTTP/2 error code, clients would conclude that their calls were
             // rejected, although a write in flight may have been applied.
-            var unusedWord = http2.goAway(
+            var unusedGoAway = http2.goAway(
                     context,
                     http2.connection().remote().lastStreamCreated(),
                     Http2Error.NO_ERROR.code(),
-                    ByteBufUtil.writeUtf8(channel.alloc(), why),
+                    ByteBufUtil.writeUtf8(channel.alloc(), clientMessage),
                     context.newPromise());
             context.flush();
             var unusedEnd = context.close(); // bypass gRPC, which would wait for pending responses

@@ -64,19 +64,19 @@ public final class ConnectionSecurity {
         if (closeIfRejected(channel, tls)) {
             return false;
         }
-        Future<?> looks = ctx.executor()
+        Future<?> recheck = ctx.executor()
                 .scheduleAtFixedRate(
                         () -> closeIfRejected(channel, tls), RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
-        var unused = channel.closeFuture().addListener(closed -> looks.cancel(false));
+        var unused = channel.closeFuture().addListener(closed -> recheck.cancel(false));
         return true;
     }
 
     private boolean closeIfRejected(Channel channel, SslHandler tls) {
-        String refusal = rejectionReason(tls.engine());
-        if (refusal == null) {
+        String rejection = rejectionReason(tls.engine());
+        if (rejection == null) {
             return false;
         }
-        logRejection(channel, refusal);
+        logRejection(channel, rejection);
         closeAbruptly(channel, tls);
         return true;
     }

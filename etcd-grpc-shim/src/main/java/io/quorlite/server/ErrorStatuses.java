@@ -8,11 +8,11 @@ import java.util.function.Function;
  * Creates the gRPC statuses for errors that the server itself raises, such as overload or no leader, in the format that
  * the clients of one {@link ServiceFamily} (a group of services, such as etcd's) expect.
  *
- * @param words maps an exception to the status for those clients; see {@link ServiceFamily#status}
+ * @param mapper maps an exception to the status for those clients; see {@link ServiceFamily#status}
  */
-record ErrorStatuses(Function<Throwable, Status> words) {
+record ErrorStatuses(Function<Throwable, Status> mapper) {
     Status noLeader() {
-        return words.apply(new DatastoreException(DatastoreException.Kind.NO_LEADER, "no leader"));
+        return mapper.apply(new DatastoreException(DatastoreException.Kind.NO_LEADER, "no leader"));
     }
 
     /**
@@ -20,13 +20,13 @@ record ErrorStatuses(Function<Throwable, Status> words) {
      * that the client can see which limit was reached.
      */
     Status overloaded(String reason) {
-        Status status = words.apply(new DatastoreException(DatastoreException.Kind.OVERLOADED, reason));
+        Status status = mapper.apply(new DatastoreException(DatastoreException.Kind.OVERLOADED, reason));
         return status.withDescription(status.getDescription() + ": " + reason);
     }
 
     Status of(Throwable failure) {
         return ResponseMemoryLimiter.isRejection(failure)
                 ? overloaded(ResponseMemoryLimiter.REJECTION_MESSAGE)
-                : words.apply(failure);
+                : mapper.apply(failure);
     }
 }

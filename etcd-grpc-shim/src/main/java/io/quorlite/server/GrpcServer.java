@@ -91,14 +91,14 @@ public final class GrpcServer {
     /**
      * Starts a server on the configured addresses. If startup fails, all resources are released.
      *
-     * @param answers limits the memory of unread responses; the services in {@code families} must use the same instance
+     * @param responseMemory limits the memory of unread responses; the services in {@code families} must use the same instance
      * @param calls receives the metrics of all calls
      * @throws IOException if an address cannot be bound; the message names the address
      */
     public static GrpcServer start(
             PortConfig config,
             ReplicationView replication,
-            ResponseMemoryLimiter answers,
+            ResponseMemoryLimiter responseMemory,
             CallCounts calls,
             List<ServiceFamily> families)
             throws IOException {
@@ -106,7 +106,7 @@ public final class GrpcServer {
         ServerEventLoops loops = ServerEventLoops.open();
         GrpcServer server;
         try {
-            server = new GrpcServer(config, replication, answers, calls, families, loops);
+            server = new GrpcServer(config, replication, responseMemory, calls, families, loops);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -141,7 +141,7 @@ public final class GrpcServer {
      * {@code uri} is a path with an optional query.
      */
     public CompletableFuture<HttpReply> probe(String method, String uri) {
-        return http.probes().answer(method, uri);
+        return http.probes().handle(method, uri);
     }
 
     /**
@@ -227,9 +227,9 @@ public final class GrpcServer {
      * HTTP/1.1 calls.
      */
     private void add(ServiceFamily family) {
-        ErrorStatuses refusals = new ErrorStatuses(family::status);
-        ServerInterceptor metered = meter.interceptor(refusals, family::waits);
-        ServerInterceptor guarded = gate.interceptor(refusals.noLeader());
+        ErrorStatuses errors = new ErrorStatuses(family::status);
+        ServerInterceptor metered = meter.interceptor(errors, family::waits);
+        ServerInterceptor guarded = gate.interceptor(errors.noLeader());
         for (BindableService service : family.services()) {
             ServerServiceDefinition definition = MalformedRequests.wrap(service, metered);
             calls.add(definition.getServiceDescriptor());

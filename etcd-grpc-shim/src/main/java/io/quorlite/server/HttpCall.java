@@ -33,7 +33,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     private final MethodDescriptor<InputStream, InputStream> method;
-    private final HttpEncoding form;
+    private final HttpEncoding encoding;
     private final HttpResponseWriter response;
     private final Channel channel;
     private final Attributes attributes;
@@ -69,7 +69,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
      */
     HttpCall(
             MethodDescriptor<InputStream, InputStream> method,
-            HttpEncoding form,
+            HttpEncoding encoding,
             List<byte[]> requests,
             HttpResponseWriter response,
             Channel channel,
@@ -77,7 +77,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             ClientConnection connection,
             ServerStreamTracer tracer) {
         this.method = method;
-        this.form = form;
+        this.encoding = encoding;
         this.requests = new ArrayDeque<>(requests);
         this.response = response;
         this.channel = channel;
@@ -148,24 +148,24 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     @Override
     public void sendMessage(InputStream message) {
         BodyBuffers parts = new BodyBuffers(channel.alloc());
-        long longer;
+        long extraBytes;
         try {
             int size = message.available();
-            form.writeResponse(message, parts);
-            longer = Math.max(0, parts.bytes() - size);
+            encoding.writeResponse(message, parts);
+            extraBytes = Math.max(0, parts.bytes() - size);
             tracer.outboundMessage(sent++);
             tracer.outboundUncompressedSize(size);
         } catch (Throwable failure) { // Netty throws an Error if it is out of memory
             parts.release();
             LOG.warn("cannot encode the response of {}", method.getFullMethodName(), failure);
-            channel.eventLoop().execute(() -> abandon(unwritten(failure)));
+            channel.eventLoop().execute(() -> abandon(encodingFailure(failure)));
             return;
         }
         unsentBytes.addAndGet(parts.bytes());
-        channel.eventLoop().execute(() -> send(parts, longer));
+        channel.eventLoop().execute(() -> send(parts, extraBytes));
     }
 
-    private static Status unwritten(Throwable failure) {
+    private static Status encodingFailure(Throwable failure) {
         Status status = failure instanceof OutOfMemoryError ? Status.RESOURCE_EXHAUSTED : Status.INTERNAL;
         return status.withDescription("the server could not encode the response; the request may have been applied");
     }
@@ -229,19 +229,19 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         }
     }
 
-    private void send(BodyBuffers parts, long longer) {
+    private void send(BodyBuffers parts, long extraBytes) {
         if (closed) {
             parts.release();
             return;
         }
-        uncounted += longer;
-        connection.sent(longer);
+        uncounted += extraBytes;
+        connection.sent(extraBytes);
         if (method.getType().serverSendsOneMessage()) {
             unaryResponse = parts;
         } else {
             if (!begun) {
                 begun = true;
-                response.begin(form.contentType());
+                response.begin(encoding.contentType());
             }
             write(parts);
             response.flush();
@@ -277,23 +277,23 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
             return;
         }
         if (unaryResponse != null) {
-            response.begin(form.contentType(), unaryResponse.bytes());
+            response.begin(encoding.contentType(), unaryResponse.bytes());
             write(unaryResponse);
             unaryResponse = null;
         } else if (!begun) {
-            response.begin(form.contentType());
+            response.begin(encoding.contentType());
         }
         endAfter(response.end(), status);
     }
 
     private void sendError(Status status) {
-        HttpReply refusal = form.errorReply(status);
+        HttpReply errorReply = encoding.errorReply(status);
         if (!begun) {
-            endAfter(response.send(refusal), status);
+            endAfter(response.send(errorReply), status);
             return;
         }
         BodyBuffers last = new BodyBuffers(channel.alloc());
-        byte[] text = refusal.body().getBytes(StandardCharsets.UTF_8);
+        byte[] text = errorReply.body().getBytes(StandardCharsets.UTF_8);
         last.write(text, 0, text.length);
         unsentBytes.addAndGet(last.bytes());
         write(last);

@@ -81,81 +81,81 @@ final class HttpHandler extends ChannelDuplexHandler {
         }
         int bytes = request.content().readableBytes();
         try {
-            serve(ctx, request, new HttpResponseWriter(ctx, request, shared.pages()));
+            serve(ctx, request, new HttpResponseWriter(ctx, request, shared.cors()));
         } finally {
             request.release();
-            shared.answers().count(-bytes);
+            shared.responseMemory().count(-bytes);
         }
     }
 
-    private void serve(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter answer) {
+    private void serve(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter writer) {
         if (!request.decoderResult().isSuccess()) {
-            var unused = answer.send(HttpReply.error(400, "400 Bad Request")).addListener(sent -> lingerAndClose(ctx));
+            var unused = writer.send(HttpReply.error(400, "400 Bad Request")).addListener(sent -> lingerAndClose(ctx));
             return;
         }
         String path = new QueryStringDecoder(request.uri()).path();
         HttpMethods.Served method = shared.methods().find(path);
-        HttpEncoding form = method == null ? shared.methods().encodingForPrefix(path) : method.form();
-        String page = shared.pages().rejectedOrigin(request.headers());
+        HttpEncoding encoding = method == null ? shared.methods().encodingForPrefix(path) : method.encoding();
+        String origin = shared.cors().rejectedOrigin(request.headers());
         if (request.method().equals(HttpMethod.OPTIONS) && request.headers().contains(HttpHeaderNames.ORIGIN)) {
-            send(ctx, answer, page == null ? HttpReply.ok("") : HttpReply.error(403, refusal(page)));
-        } else if (form == null) {
-            probe(ctx, request, answer);
-        } else if (page != null) {
-            send(ctx, answer, form.errorReply(Status.PERMISSION_DENIED.withDescription(refusal(page))));
+            send(ctx, writer, origin == null ? HttpReply.ok("") : HttpReply.error(403, rejection(origin)));
+        } else if (encoding == null) {
+            probe(ctx, request, writer);
+        } else if (origin != null) {
+            send(ctx, writer, encoding.errorReply(Status.PERMISSION_DENIED.withDescription(rejection(origin))));
         } else if (method == null) {
-            send(ctx, answer, form.errorReply(Status.NOT_FOUND.withDescription("Not Found")));
+            send(ctx, writer, encoding.errorReply(Status.NOT_FOUND.withDescription("Not Found")));
         } else if (!request.method().equals(HttpMethod.POST)) {
-            send(ctx, answer, form.errorReply(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
+            send(ctx, writer, encoding.errorReply(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
         } else {
-            call(ctx, request, method, answer);
+            call(ctx, request, method, writer);
         }
     }
 
-    private static String refusal(String page) {
-        return "cross-site request from a browser (" + page
+    private static String rejection(String origin) {
+        return "cross-site request from a browser (" + origin
                 + ") rejected; to allow it, add the page's origin to the 'cors' setting";
     }
 
     // GET endpoints: health checks, version and metrics
 
-    private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter answer) {
+    private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter writer) {
         String uri = request.uri();
         var unused = shared.probes()
-                .answer(request.method().name(), uri)
+                .handle(request.method().name(), uri)
                 .exceptionally(failure -> {
                     LOG.warn("the probe {} failed", uri, failure);
                     return HttpReply.error(500, "500 Internal Server Error");
                 })
-                .thenAccept(reply -> ctx.executor().execute(() -> send(ctx, answer, reply)));
+                .thenAccept(reply -> ctx.executor().execute(() -> send(ctx, writer, reply)));
     }
 
-    private void send(ChannelHandlerContext ctx, HttpResponseWriter answer, HttpReply reply) {
+    private void send(ChannelHandlerContext ctx, HttpResponseWriter writer, HttpReply reply) {
         int bytes = reply.body().length();
         try {
             take(bytes);
         } catch (DatastoreException full) {
-            send(ctx, answer, HttpReply.error(503, String.valueOf(full.getMessage())));
+            send(ctx, writer, HttpReply.error(503, String.valueOf(full.getMessage())));
             return;
         }
-        ChannelFuture written = answer.send(reply);
-        Future<?> patience = written.isDone()
+        ChannelFuture written = writer.send(reply);
+        Future<?> timeout = written.isDone()
                 ? null
                 : ctx.executor().schedule((Runnable) ctx::close, UNREAD_SECONDS_MAX, TimeUnit.SECONDS);
         var unused = written.addListener(done -> {
-            shared.answers().count(-bytes);
-            if (patience != null) {
-                patience.cancel(false);
+            shared.responseMemory().count(-bytes);
+            if (timeout != null) {
+                timeout.cancel(false);
             }
-            onResponseSent(ctx, answer);
+            onResponseSent(ctx, writer);
         });
     }
 
     private void take(long bytes) {
         if (bytes <= SMALL_BYTES) {
-            shared.answers().count(bytes);
+            shared.responseMemory().count(bytes);
         } else {
-            shared.answers().reserve(bytes);
+            shared.responseMemory().reserve(bytes);
         }
     }
 
@@ -164,8 +164,8 @@ final class HttpHandler extends ChannelDuplexHandler {
      * Scheduling instead of calling directly avoids deep recursion, and lets other connections run if many requests are
      * pipelined.
      */
-    private void onResponseSent(ChannelHandlerContext ctx, HttpResponseWriter answer) {
-        if (answer.keepsAlive() && !closing) {
+    private void onResponseSent(ChannelHandlerContext ctx, HttpResponseWriter writer) {
+        if (writer.keepsAlive() && !closing) {
             ctx.executor().execute(() -> serveNext(ctx));
         } else {
             var unused = ctx.close();
@@ -175,17 +175,17 @@ final class HttpHandler extends ChannelDuplexHandler {
     // POST calls of gRPC methods
 
     private void call(
-            ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpResponseWriter answer) {
-        HttpEncoding form = method.form();
+            ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpResponseWriter writer) {
+        HttpEncoding encoding = method.encoding();
         List<byte[]> messages;
         try {
-            messages = messages(form, request);
+            messages = messages(encoding, request);
             messages.forEach(this::requireSize);
         } catch (StatusRuntimeException none) {
-            send(ctx, answer, form.errorReply(none.getStatus()));
+            send(ctx, writer, encoding.errorReply(none.getStatus()));
             return;
         } catch (DatastoreException full) {
-            send(ctx, answer, form.errorReply(Status.UNAVAILABLE.withDescription(full.getMessage())));
+            send(ctx, writer, encoding.errorReply(Status.UNAVAILABLE.withDescription(full.getMessage())));
             return;
         }
         Metadata headers = HttpMetadata.of(request.headers());
@@ -194,24 +194,24 @@ final class HttpHandler extends ChannelDuplexHandler {
         Long timeoutNanos = HttpMetadata.timeoutNanos(request.headers());
         HttpCall begun = new HttpCall(
                 definition.getMethodDescriptor(),
-                form,
+                encoding,
                 messages,
-                answer,
+                writer,
                 ctx.channel(),
                 attributes(ctx, client),
                 client,
                 shared.counts()
                         .newServerStreamTracer(definition.getMethodDescriptor().getFullMethodName(), headers));
         call = begun;
-        Future<?> patience = timeoutNanos == null
+        Future<?> timeout = timeoutNanos == null
                 ? null
                 : ctx.executor().schedule(begun::expire, timeoutNanos, TimeUnit.NANOSECONDS);
         begun.onEnd(() -> {
             call = null;
-            if (patience != null) {
-                patience.cancel(false);
+            if (timeout != null) {
+                timeout.cancel(false);
             }
-            onResponseSent(ctx, answer);
+            onResponseSent(ctx, writer);
         });
         begun.start(definition.getServerCallHandler(), headers);
     }
@@ -220,15 +220,15 @@ final class HttpHandler extends ChannelDuplexHandler {
      * Parses the HTTP request body into protobuf messages. The memory for parsing counts against the server's limit,
      * because any client can send a body before it is authenticated.
      */
-    private List<byte[]> messages(HttpEncoding form, FullHttpRequest request) {
+    private List<byte[]> messages(HttpEncoding encoding, FullHttpRequest request) {
         AtomicLong taken = new AtomicLong();
         try {
-            return form.parseRequests(new ByteBufInputStream(request.content()), bytes -> {
+            return encoding.parseRequests(new ByteBufInputStream(request.content()), bytes -> {
                 take(bytes);
                 taken.addAndGet(bytes);
             });
         } finally {
-            shared.answers().count(-taken.get());
+            shared.responseMemory().count(-taken.get());
         }
     }
 
@@ -243,7 +243,7 @@ final class HttpHandler extends ChannelDuplexHandler {
 
     private ClientConnection connection(ChannelHandlerContext ctx) {
         if (connection == null) {
-            connection = ClientConnection.open(ctx.channel(), null, shared.answers());
+            connection = ClientConnection.open(ctx.channel(), null, shared.responseMemory());
         }
         return connection;
     }
@@ -280,7 +280,7 @@ final class HttpHandler extends ChannelDuplexHandler {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         for (FullHttpRequest request = waiting.poll(); request != null; request = waiting.poll()) {
-            shared.answers().count(-request.content().readableBytes());
+            shared.responseMemory().count(-request.content().readableBytes());
             request.release();
         }
         if (call != null) {
@@ -291,7 +291,7 @@ final class HttpHandler extends ChannelDuplexHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        HttpReply reply = refusal(cause);
+        HttpReply reply = rejection(cause);
         if (reply == null || serving) {
             LOG.debug("HTTP connection closed", cause);
             var unused = ctx.close();
@@ -315,11 +315,11 @@ final class HttpHandler extends ChannelDuplexHandler {
             }
         });
         ctx.channel().config().setAutoRead(true);
-        Future<?> patience = ctx.executor().schedule((Runnable) ctx::close, LINGER_SECONDS_MAX, TimeUnit.SECONDS);
-        var unused = ctx.channel().closeFuture().addListener(closed -> patience.cancel(false));
+        Future<?> timeout = ctx.executor().schedule((Runnable) ctx::close, LINGER_SECONDS_MAX, TimeUnit.SECONDS);
+        var unused = ctx.channel().closeFuture().addListener(closed -> timeout.cancel(false));
     }
 
-    private static @Nullable HttpReply refusal(Throwable cause) {
+    private static @Nullable HttpReply rejection(Throwable cause) {
         if (cause instanceof TooLongHttpContentException tooLong) {
             return HttpReply.error(413, String.valueOf(tooLong.getMessage()));
         }

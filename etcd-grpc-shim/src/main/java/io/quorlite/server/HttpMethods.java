@@ -18,14 +18,14 @@ final class HttpMethods {
      * The encoding, such as JSON, of the methods below each first path segment, such as {@code /v3}. It is used to
      * format the error for an unknown path below that segment.
      */
-    private final Map<String, HttpEncoding> forms = new HashMap<>();
+    private final Map<String, HttpEncoding> encodings = new HashMap<>();
 
     /**
      * A gRPC method that is served over HTTP/1.1, and its encoding, such as JSON.
      *
      * @param definition the method, with messages as encoded bytes
      */
-    record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpEncoding form) {}
+    record Served(ServerMethodDefinition<InputStream, InputStream> definition, HttpEncoding encoding) {}
 
     /**
      * Builds the table from HTTP paths to gRPC methods.
@@ -50,15 +50,15 @@ final class HttpMethods {
         if (served == null) {
             throw new IllegalArgumentException(path + " calls " + method.name() + ", which is not served");
         }
-        if (byPath.put(path, new Served(served, method.form())) != null) {
+        if (byPath.put(path, new Served(served, method.encoding())) != null) {
             throw new IllegalArgumentException("two service families register the HTTP path " + path);
         }
         // For errors on unknown paths, prefer a unary method's error format to a streaming method's: most methods are
         // unary, so that is what the client most likely expects.
         if (served.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            forms.put(firstSegment(path), method.form());
+            encodings.put(firstSegment(path), method.encoding());
         } else {
-            forms.putIfAbsent(firstSegment(path), method.form());
+            encodings.putIfAbsent(firstSegment(path), method.encoding());
         }
     }
 
@@ -76,7 +76,7 @@ final class HttpMethods {
      * path segment, such as {@code /v3}. Returns null if there are no such methods.
      */
     @Nullable HttpEncoding encodingForPrefix(String path) {
-        return forms.get(firstSegment(path));
+        return encodings.get(firstSegment(path));
     }
 
     private static String firstSegment(String path) {

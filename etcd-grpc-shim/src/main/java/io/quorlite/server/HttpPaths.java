@@ -26,14 +26,14 @@ record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
      *
      * @param uri a path with an optional query
      */
-    CompletableFuture<HttpReply> answer(String method, String uri) {
+    CompletableFuture<HttpReply> handle(String method, String uri) {
         QueryStringDecoder decoded = new QueryStringDecoder(uri);
         ServiceFamily.Probe probe = probes.get(decoded.path());
         if (probe == null) {
             return CompletableFuture.completedFuture(HttpReply.notFound());
         }
         return method.equals("GET")
-                ? probe.answer(decoded.parameters())
+                ? probe.handle(decoded.parameters())
                 : CompletableFuture.completedFuture(HttpReply.notAllowed());
     }
 }

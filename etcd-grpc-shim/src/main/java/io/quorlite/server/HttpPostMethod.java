@@ -5,4 +5,4 @@ package io.quorlite.server;
  *
  * @param name the full method name, such as {@code etcdserverpb.KV/Put}
  */
-public record HttpPostMethod(String name, HttpEncoding form) {}
+public record HttpPostMethod(String name, HttpEncoding encoding) {}

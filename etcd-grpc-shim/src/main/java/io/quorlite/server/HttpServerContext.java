@@ -7,14 +7,14 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
  * The state that all HTTP/1.1 connections of a server share.
  *
  * @param probes the GET endpoints, such as health checks and metrics
- * @param answers the memory limiter for request bodies and responses
+ * @param responseMemory the memory limiter for request bodies and responses
  * @param messageBytesMax the size limit of a decoded request message
  */
 record HttpServerContext(
         HttpPaths probes,
         HttpMethods methods,
-        CorsPolicy pages,
-        ResponseMemoryLimiter answers,
+        CorsPolicy cors,
+        ResponseMemoryLimiter responseMemory,
         CallCounts counts,
         int messageBytesMax) {
     /**
@@ -27,7 +27,7 @@ record HttpServerContext(
     void addAfter(ChannelHandlerContext ctx) {
         ctx.pipeline()
                 .addAfter(ctx.name(), null, new HttpHandler(this))
-                .addAfter(ctx.name(), null, new HttpBodyAggregator(answers, BODY_FACTOR * messageBytesMax))
+                .addAfter(ctx.name(), null, new HttpBodyAggregator(responseMemory, BODY_FACTOR * messageBytesMax))
                 .addAfter(ctx.name(), null, new HttpServerCodec());
     }
 }

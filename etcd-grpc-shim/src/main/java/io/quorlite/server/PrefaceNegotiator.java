@@ -128,10 +128,10 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
         }
 
         private void addGrpc(ChannelHandlerContext ctx) {
-            ClientConnection connection = ClientConnection.open(ctx.channel(), grpcHandler, http.answers());
+            ClientConnection connection = ClientConnection.open(ctx.channel(), grpcHandler, http.responseMemory());
             ctx.pipeline()
                     .addAfter(ctx.name(), null, grpc.newHandler(grpcHandler))
-                    .addAfter(ctx.name(), null, new MetadataMemoryHandler(connection, http.answers()))
+                    .addAfter(ctx.name(), null, new MetadataMemoryHandler(connection, http.responseMemory()))
                     .addAfter(ctx.name(), null, new ResponseProgressHandler(connection));
             if (negotiation == null) {
                 throw new IllegalStateException("received data before gRPC started protocol negotiation");

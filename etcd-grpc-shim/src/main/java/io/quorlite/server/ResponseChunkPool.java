@@ -18,11 +18,11 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
      */
     private static final int POOL_SIZE_MAX = (16 << 20) / CHUNK_BYTES;
 
-    private final ResponseMemoryLimiter answers;
+    private final ResponseMemoryLimiter responseMemory;
     private final ArrayDeque<SoftReference<byte[]>> free = new ArrayDeque<>();
 
-    public ResponseChunkPool(ResponseMemoryLimiter answers) {
-        this.answers = answers;
+    public ResponseChunkPool(ResponseMemoryLimiter responseMemory) {
+        this.responseMemory = responseMemory;
     }
 
     /**
@@ -31,7 +31,7 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
      * @throws io.quorlite.datastore.DatastoreException if the memory limit for responses is reached
      */
     public byte[] take() {
-        answers.reserve(CHUNK_BYTES);
+        responseMemory.reserve(CHUNK_BYTES);
         synchronized (free) {
             SoftReference<byte[]> last;
             while ((last = free.pollLast()) != null) {
@@ -52,7 +52,7 @@ public final class ResponseChunkPool implements EncodedReply.Lender {
     public void release(List<byte[]> parts) {
         for (byte[] part : parts) {
             if (part.length == CHUNK_BYTES) {
-                answers.count(-CHUNK_BYTES);
+                responseMemory.count(-CHUNK_BYTES);
                 release(part);
             }
         }

@@ -37,36 +37,36 @@ final class ResponseMeter {
     /**
      * Returns the interceptor that counts unread responses and limits long-lived calls for one group of gRPC services.
      *
-     * @param words creates the error status for a call over the limit
+     * @param errors creates the error status for a call over the limit
      * @param waits whether a unary method may wait indefinitely, and so counts as long-lived; see
      *     {@link ServiceFamily#waits}
      */
-    ServerInterceptor interceptor(ErrorStatuses words, Predicate<String> waits) {
+    ServerInterceptor interceptor(ErrorStatuses errors, Predicate<String> waits) {
         return new ServerInterceptor() {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
                 MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-                boolean lasts = !method.getType().serverSendsOneMessage() || waits.test(method.getFullMethodName());
-                return intercept(call, headers, next, words, lasts);
+                boolean longLived = !method.getType().serverSendsOneMessage() || waits.test(method.getFullMethodName());
+                return intercept(call, headers, next, errors, longLived);
             }
         };
     }
 
     private <Q, R> ServerCall.Listener<Q> intercept(
-            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, ErrorStatuses words, boolean lasts) {
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, ErrorStatuses errors, boolean longLived) {
         ClientConnection connection = call.getAttributes().get(ClientConnection.KEY);
         if (connection == null) {
             return next.startCall(call, headers);
         }
         ClientConnection.Unread unread = connection.begin();
-        if (!lasts) {
+        if (!longLived) {
             return new MeteredListener<>(next.startCall(new MeteredCall<>(call, unread), headers), unread);
         }
         if (streams.incrementAndGet() > streamsMax) {
             streams.decrementAndGet();
             call.close(
-                    words.overloaded("the limit of " + streamsMax
+                    errors.overloaded("the limit of " + streamsMax
                             + " open streams, which depends on this member's memory, is reached"),
                     new Metadata());
             return new ServerCall.Listener<>() {};

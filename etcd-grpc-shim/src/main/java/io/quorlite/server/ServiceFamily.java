@@ -58,6 +58,6 @@ public interface ServiceFamily {
          *
          * @param query the request's query parameters, each with all its values
          */
-        CompletableFuture<HttpReply> answer(Map<String, List<String>> query);
+        CompletableFuture<HttpReply> handle(Map<String, List<String>> query);
     }
 }

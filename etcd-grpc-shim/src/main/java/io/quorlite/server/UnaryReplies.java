@@ -27,15 +27,15 @@ import org.slf4j.LoggerFactory;
 public final class UnaryReplies {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryReplies.class);
 
-    private final ErrorStatuses refusals;
+    private final ErrorStatuses errors;
 
     /**
      * Creates a sender of unary gRPC responses.
      *
-     * @param words maps a failure to the status that clients receive
+     * @param mapper maps a failure to the status that clients receive
      */
-    public UnaryReplies(Function<Throwable, Status> words) {
-        this.refusals = new ErrorStatuses(words);
+    public UnaryReplies(Function<Throwable, Status> mapper) {
+        this.errors = new ErrorStatuses(mapper);
     }
 
     /**
@@ -49,7 +49,7 @@ public final class UnaryReplies {
         try {
             result = call.get();
         } catch (RuntimeException refused) {
-            client.onError(refusals.of(refused).asRuntimeException());
+            client.onError(errors.of(refused).asRuntimeException());
             return;
         }
         Executor loop = ThreadExecutorMap.currentExecutor();
@@ -105,7 +105,7 @@ public final class UnaryReplies {
     }
 
     private Status logged(Throwable failure) {
-        Status status = refusals.of(failure);
+        Status status = errors.of(failure);
         if (status.getCode() == Status.Code.UNKNOWN && !isExpected(failure)) {
             LOG.warn("a call failed with an unexpected error, which the client receives as UNKNOWN", failure);
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HolderObserver {
     private final StoreClient store;
-    private final WaitQueue line;
+    private final WaitQueue queue;
     private final Executor executor;
 
     /**
@@ -37,8 +37,8 @@ public final class HolderObserver {
      * The store revision up to which all changes of the election's leader have been reported, or 0 before the first
      * read.
      */
-    private long through;
-    /** Whether the election's leader at revision {@link #through} is unknown, and must be read from the store. */
+    private long reportedRevision;
+    /** Whether the election's leader at revision {@link #reportedRevision} is unknown, and must be read from the store. */
     private boolean needsLookup = true;
 
     private @Nullable Bytes holder;
@@ -52,9 +52,9 @@ public final class HolderObserver {
      */
     public record Holder(KeyValue kv, long revision) {}
 
-    public HolderObserver(StoreClient store, WaitQueue line, Executor executor) {
+    public HolderObserver(StoreClient store, WaitQueue queue, Executor executor) {
         this.store = store;
-        this.line = line;
+        this.queue = queue;
         this.executor = executor;
     }
 
@@ -89,7 +89,7 @@ public final class HolderObserver {
             }
             return;
         }
-        through = event.kv().modRevision();
+        reportedRevision = event.kv().modRevision();
         if (event.isDelete()) {
             follow(null);
             needsLookup = true;
@@ -98,7 +98,7 @@ public final class HolderObserver {
             if (holder == null) {
                 follow(event.kv().key());
             }
-            next.complete(new Holder(event.kv(), through));
+            next.complete(new Holder(event.kv(), reportedRevision));
         }
     }
 
@@ -112,13 +112,13 @@ public final class HolderObserver {
     }
 
     private void readHolder(CompletableFuture<Holder> next) {
-        var unused = line.first(through)
+        var unused = queue.first(reportedRevision)
                 .whenCompleteAsync(
                         (found, failure) -> {
                             if (found != null) {
                                 onHolderRead(found, next);
-                            } else if (isCompacted(failure) && through != 0) {
-                                through = 0;
+                            } else if (isCompacted(failure) && reportedRevision != 0) {
+                                reportedRevision = 0;
                                 advance(next);
                             } else {
                                 next.completeExceptionally(failure);
@@ -129,13 +129,13 @@ public final class HolderObserver {
 
     private void onHolderRead(RangeResult found, CompletableFuture<Holder> next) {
         needsLookup = false;
-        through = through == 0 ? found.revision() : through;
+        reportedRevision = reportedRevision == 0 ? found.revision() : reportedRevision;
         if (found.kvs().isEmpty()) {
             advance(next);
         } else {
             KeyValue first = found.kvs().get(0);
             follow(first.key());
-            next.complete(new Holder(first, through));
+            next.complete(new Holder(first, reportedRevision));
         }
     }
 
@@ -149,9 +149,9 @@ public final class HolderObserver {
      * queue.
      */
     private void awaitChange(CompletableFuture<Holder> next) {
-        KeyRange keys = holder == null ? line.keys() : KeyRange.single(holder);
+        KeyRange keys = holder == null ? queue.keys() : KeyRange.single(holder);
         NextChange change = NextChange.of(
-                store, List.of(new WatchRequest(keys, through + 1, 0, false, false, holder == null, false)));
+                store, List.of(new WatchRequest(keys, reportedRevision + 1, 0, false, false, holder == null, false)));
         awaited = change;
         var unused = change.events(executor).whenComplete((events, failure) -> {
             if (failure != null) {
@@ -161,7 +161,7 @@ public final class HolderObserver {
             if (events.isEmpty()) {
                 // the history was compacted: skip the missed leaders and restart at the current revision
                 follow(null);
-                through = 0;
+                reportedRevision = 0;
                 needsLookup = true;
             }
             pendingEvents.addAll(events);

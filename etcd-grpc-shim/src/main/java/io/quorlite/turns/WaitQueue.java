@@ -36,13 +36,13 @@ public final class WaitQueue {
     /**
      * The result of a client joining the wait queue of a lock or election.
      *
-     * @param place the client's entry in the queue
+     * @param entry the client's entry in the queue
      * @param revision the store's revision at the time of joining
      * @param isNew whether the client's key was created by this call
-     * @param says the key's previous value, or empty if the key is new
+     * @param previousValue the key's previous value, or empty if the key is new
      * @param isFirst whether the client is first in the queue
      */
-    record Arrival(QueueEntry place, long revision, boolean isNew, Bytes says, boolean isFirst) {}
+    record Arrival(QueueEntry entry, long revision, boolean isNew, Bytes previousValue, boolean isFirst) {}
 
     /**
      * Adds a client to the wait queue by creating a key for its lease, unless that key already exists.
@@ -71,35 +71,35 @@ public final class WaitQueue {
     private static Arrival arrival(Bytes key, long lease, TxnResult result) {
         boolean isNew = result.succeeded();
         KeyValue before = isNew ? null : rows(result, 0).get(0);
-        long since = before == null ? result.revision() : before.createRevision();
+        long createRevision = before == null ? result.revision() : before.createRevision();
         return new Arrival(
-                new QueueEntry(key, lease, since),
+                new QueueEntry(key, lease, createRevision),
                 result.revision(),
                 isNew,
                 before == null ? Bytes.EMPTY : before.value(),
-                rows(result, 1).get(0).createRevision() == since);
+                rows(result, 1).get(0).createRevision() == createRevision);
     }
 
     /**
      * The key directly ahead of a waiting client in the queue, as read at one revision.
      *
-     * @param before that key, whose deletion makes the client check the queue again; empty if the client is first
+     * @param predecessor that key, whose deletion makes the client check the queue again; empty if the client is first
      */
-    record View(long revision, List<KeyValue> before) {}
+    record View(long revision, List<KeyValue> predecessor) {}
 
     /**
      * Reads the key that is directly ahead of the entry {@code place} in the wait queue.
      *
      * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's own key has been deleted.
      */
-    CompletableFuture<View> readPredecessor(QueueEntry place) {
+    CompletableFuture<View> readPredecessor(QueueEntry entry) {
         Txn txn = new Txn(
                 List.of(),
-                List.of(Op.Range.of(KeyRange.single(place.key())), byAge(Op.SortOrder.DESCEND, 0, place.since() - 1)),
+                List.of(Op.Range.of(KeyRange.single(entry.key())), byAge(Op.SortOrder.DESCEND, 0, entry.createRevision() - 1)),
                 List.of());
         return store.txn(txn, ReadLevel.LINEARIZABLE).thenApply(result -> {
-            if (rows(result, 0).stream().noneMatch(own -> own.createRevision() == place.since())) {
-                throw lost(place);
+            if (rows(result, 0).stream().noneMatch(own -> own.createRevision() == entry.createRevision())) {
+                throw lost(entry);
             }
             return new View(result.revision(), rows(result, 1));
         });
@@ -119,13 +119,13 @@ public final class WaitQueue {
      *
      * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's key has been deleted.
      */
-    public CompletableFuture<Long> setValue(QueueEntry place, Bytes value) {
-        return leased(place.lease())
+    public CompletableFuture<Long> setValue(QueueEntry entry, Bytes value) {
+        return leased(entry.lease())
                 .thenCompose(lease ->
-                        store.txn(ifPresent(place, Op.Put.of(place.key(), value, lease)), ReadLevel.LINEARIZABLE))
+                        store.txn(ifPresent(entry, Op.Put.of(entry.key(), value, lease)), ReadLevel.LINEARIZABLE))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
-                        throw lost(place);
+                        throw lost(entry);
                     }
                     return result.revision();
                 });
@@ -135,19 +135,19 @@ public final class WaitQueue {
      * Removes the entry {@code place} from the wait queue by deleting its key, if the key still exists. Completes with
      * the store's revision.
      */
-    public CompletableFuture<Long> leave(QueueEntry place) {
-        Op deletion = new Op.DeleteRange(KeyRange.single(place.key()), false);
-        return store.txn(ifPresent(place, deletion), ReadLevel.LINEARIZABLE).thenApply(TxnResult::revision);
+    public CompletableFuture<Long> leave(QueueEntry entry) {
+        Op deletion = new Op.DeleteRange(KeyRange.single(entry.key()), false);
+        return store.txn(ifPresent(entry, deletion), ReadLevel.LINEARIZABLE).thenApply(TxnResult::revision);
     }
 
-    private static DatastoreException lost(QueueEntry place) {
+    private static DatastoreException lost(QueueEntry entry) {
         return new DatastoreException(
-                DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + place.key() + " was deleted");
+                DatastoreException.Kind.KEY_NOT_FOUND, "the lock or election key " + entry.key() + " was deleted");
     }
 
-    private static Txn ifPresent(QueueEntry place, Op change) {
+    private static Txn ifPresent(QueueEntry entry, Op change) {
         Compare same =
-                Compare.number(place.key(), Compare.Target.CREATE_REVISION, Compare.Relation.EQUAL, place.since());
+                Compare.number(entry.key(), Compare.Target.CREATE_REVISION, Compare.Relation.EQUAL, entry.createRevision());
         return new Txn(List.of(same), List.of(change), List.of());
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Waiter {
     private final StoreClient store;
-    private final WaitQueue line;
+    private final WaitQueue queue;
     private final Executor executor;
     private final CompletableFuture<Acquired> acquired = new CompletableFuture<>();
     // the entry to delete on cancel; null once success has been reported to the client
@@ -33,15 +33,15 @@ public final class Waiter {
     /**
      * The result of acquiring a lock or winning an election.
      *
-     * @param place the client's entry in the wait queue
+     * @param entry the client's entry in the wait queue
      * @param arrived the store's revision when the client joined the queue
      * @param revision a revision at which the client is first in the queue
      */
-    public record Acquired(QueueEntry place, long arrived, long revision) {}
+    public record Acquired(QueueEntry entry, long arrived, long revision) {}
 
-    private Waiter(StoreClient store, WaitQueue line, Executor executor) {
+    private Waiter(StoreClient store, WaitQueue queue, Executor executor) {
         this.store = store;
-        this.line = line;
+        this.queue = queue;
         this.executor = executor;
     }
 
@@ -50,13 +50,13 @@ public final class Waiter {
      * key keeps its position.
      *
      * @param lease the lease to attach the key to, or 0 to grant a new lease
-     * @param says the key's value; null leaves an existing value unchanged and gives a new key an empty value
+     * @param value the key's value; null leaves an existing value unchanged and gives a new key an empty value
      */
-    public static Waiter await(StoreClient store, WaitQueue line, long lease, @Nullable Bytes says, Executor executor) {
-        Waiter turn = new Waiter(store, line, executor);
-        var unused = line.enter(lease, says == null ? Bytes.EMPTY : says)
-                .whenCompleteAsync((arrival, failure) -> turn.arrived(arrival, says, failure), executor);
-        return turn;
+    public static Waiter await(StoreClient store, WaitQueue queue, long lease, @Nullable Bytes value, Executor executor) {
+        Waiter waiter = new Waiter(store, queue, executor);
+        var unused = queue.enter(lease, value == null ? Bytes.EMPTY : value)
+                .whenCompleteAsync((arrival, failure) -> waiter.arrived(arrival, value, failure), executor);
+        return waiter;
     }
 
     /**
@@ -90,29 +90,29 @@ public final class Waiter {
         });
     }
 
-    private void arrived(@Nullable Arrival arrival, @Nullable Bytes says, @Nullable Throwable failure) {
+    private void arrived(@Nullable Arrival arrival, @Nullable Bytes value, @Nullable Throwable failure) {
         if (arrival == null) {
             acquired.completeExceptionally(failure);
             return;
         }
-        QueueEntry place = arrival.place();
+        QueueEntry entry = arrival.entry();
         if (arrival.isNew() || !arrival.isFirst()) {
-            toLeave = place; // not set if the client already held the lock, which cancelling must not release
+            toLeave = entry; // not set if the client already held the lock, which cancelling must not release
         }
         if (cancelReason != null && toLeave == null) {
             acquired.completeExceptionally(cancelReason);
         } else if (cancelReason != null) {
-            fail(place, cancelReason);
-        } else if (arrival.isNew() || says == null || says.equals(arrival.says())) {
+            fail(entry, cancelReason);
+        } else if (arrival.isNew() || value == null || value.equals(arrival.previousValue())) {
             proceed(arrival);
         } else {
-            var unused = line.setValue(place, says)
+            var unused = queue.setValue(entry, value)
                     .whenCompleteAsync(
                             (revision, refused) -> {
                                 if (refused == null) {
                                     proceed(arrival);
                                 } else {
-                                    fail(place, refused);
+                                    fail(entry, refused);
                                 }
                             },
                             executor);
@@ -132,12 +132,12 @@ public final class Waiter {
      * deletion of one key ahead does not prove that the client is first, because older keys may remain.
      */
     private void checkQueue(Arrival arrival) {
-        var unused = line.readPredecessor(arrival.place())
+        var unused = queue.readPredecessor(arrival.entry())
                 .whenCompleteAsync(
                         (view, failure) -> {
                             if (view == null) {
-                                fail(arrival.place(), failure);
-                            } else if (view.before().isEmpty()) {
+                                fail(arrival.entry(), failure);
+                            } else if (view.predecessor().isEmpty()) {
                                 acquire(arrival, view.revision());
                             } else if (!leaving) {
                                 awaitChange(arrival, view);
@@ -148,7 +148,7 @@ public final class Waiter {
 
     private void awaitChange(Arrival arrival, View view) {
         List<WatchRequest> deletions = Stream.concat(
-                        Stream.of(arrival.place().key()), view.before().stream().map(KeyValue::key))
+                        Stream.of(arrival.entry().key()), view.predecessor().stream().map(KeyValue::key))
                 .map(key -> new WatchRequest(KeyRange.single(key), view.revision() + 1, 0, false, true, false, false))
                 .toList();
         NextChange next = NextChange.of(store, deletions);
@@ -157,14 +157,14 @@ public final class Waiter {
             if (failure == null) {
                 checkQueue(arrival);
             } else {
-                fail(arrival.place(), failure);
+                fail(arrival.entry(), failure);
             }
         });
     }
 
     private void acquire(Arrival arrival, long revision) {
         if (!leaving) {
-            acquired.complete(new Acquired(arrival.place(), arrival.revision(), revision));
+            acquired.complete(new Acquired(arrival.entry(), arrival.revision(), revision));
         }
     }
 
@@ -172,7 +172,7 @@ public final class Waiter {
      * Deletes the client's key from the wait queue and only then reports the failure, so that the client can rejoin the
      * queue immediately.
      */
-    private void fail(QueueEntry place, @Nullable Throwable failure) {
+    private void fail(QueueEntry entry, @Nullable Throwable failure) {
         if (leaving) {
             return;
         }
@@ -180,6 +180,6 @@ public final class Waiter {
         if (awaited != null) {
             awaited.cancel();
         }
-        var unused = line.leave(place).whenComplete((revision, alsoFailed) -> acquired.completeExceptionally(failure));
+        var unused = queue.leave(entry).whenComplete((revision, alsoFailed) -> acquired.completeExceptionally(failure));
     }
 }

@@ -91,7 +91,7 @@ class AuthInterceptorTest {
                     new RequestLimits(1_000_000),
                     new ResponseMemoryLimiter(Long.MAX_VALUE));
             try (ServedService server =
-                    new ServedService(gate.guard(service::definition), Map.of(), () -> true, Status.UNAVAILABLE)) {
+                    new ServedService(gate.wrap(service::definition), Map.of(), () -> true, Status.UNAVAILABLE)) {
                 ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                         .usePlaintext()
                         .build();
@@ -145,7 +145,7 @@ class AuthInterceptorTest {
             ProtoMapper mapper =
                     new ProtoMapper(new NodeIdentity(1, 2, () -> 3), new ResponseMemoryLimiter(Long.MAX_VALUE));
             try (ServedService server = new ServedService(
-                    gate.guard(new LeaseService(store, gate, mapper)), Map.of(), () -> true, Status.UNAVAILABLE)) {
+                    gate.wrap(new LeaseService(store, gate, mapper)), Map.of(), () -> true, Status.UNAVAILABLE)) {
                 ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                         .usePlaintext()
                         .build();

@@ -99,7 +99,7 @@ class ProbesTest {
 
     private HttpReply get(String path, Map<String, List<String>> query) {
         return Objects.requireNonNull(probes.byPath().get(path), path)
-                .answer(query)
+                .handle(query)
                 .join();
     }
 }

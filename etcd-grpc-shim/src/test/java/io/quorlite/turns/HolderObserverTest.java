@@ -30,7 +30,7 @@ class HolderObserverTest {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder))) {
             StoreClient client = store.client(Caller.NOBODY);
             WaitQueue line = new WaitQueue(client, Bytes.utf8("line"));
-            QueueEntry first = line.enter(0, Bytes.EMPTY).get().place();
+            QueueEntry first = line.enter(0, Bytes.EMPTY).get().entry();
             HolderObserver holders = new HolderObserver(client, line, tasks::add);
             assertThat(told(holders.next())).isEqualTo(first.key());
 
@@ -41,7 +41,7 @@ class HolderObserverTest {
             CompletableFuture<HolderObserver.Holder> next = holders.next();
             runOne(); // handles the compaction and reads the current holder
             runOne(); // finds no holder
-            QueueEntry second = line.enter(0, Bytes.EMPTY).get().place();
+            QueueEntry second = line.enter(0, Bytes.EMPTY).get().entry();
 
             assertThat(told(next)).isEqualTo(second.key());
         }

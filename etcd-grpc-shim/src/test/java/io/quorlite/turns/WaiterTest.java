@@ -41,7 +41,7 @@ class WaiterTest {
         store = Datastore.open(DatastoreConfig.inDirectory(folder));
         StoreClient client = store.client(Caller.NOBODY);
         line = new WaitQueue(client, Bytes.utf8("line"));
-        before = line.enter(0, Bytes.EMPTY).get().place();
+        before = line.enter(0, Bytes.EMPTY).get().entry();
         turn = Waiter.await(client, line, 0, null, tasks::add);
         next().run(); // handles the queue entry
         next().run(); // reads the queue and starts waiting
@@ -93,7 +93,7 @@ class WaiterTest {
 
         assertThat(line.first(0).get().kvs())
                 .singleElement()
-                .matches(kv -> kv.key().equals(turn.acquired().join().place().key()));
+                .matches(kv -> kv.key().equals(turn.acquired().join().entry().key()));
     }
 
     private Runnable next() throws InterruptedException {

@@ -26,7 +26,7 @@ public final class NodeProcess implements AutoCloseable {
     private final Path folder;
     private final List<String> options;
     private final Map<String, String> environment = new TreeMap<>(Map.of("NODE_AGENT_HEAP", "256m"));
-    private Path home;
+    private Path dataParent;
     private @Nullable Process process;
     private int starts;
     private final List<String> crashes = new ArrayList<>();
@@ -40,13 +40,13 @@ public final class NodeProcess implements AutoCloseable {
         this.name = name;
         this.launcher = launcher;
         this.folder = folder;
-        this.home = folder;
+        this.dataParent = folder;
         this.options = List.copyOf(options);
     }
 
     /** Puts the data directory below {@code parent} from the next start on. The logs do not move. */
     public void keepDataIn(Path parent) {
-        home = parent;
+        dataParent = parent;
     }
 
     /** Sets an environment variable of the node from its next start on. */
@@ -59,7 +59,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public Path dataDirectory() {
-        return home.resolve(name);
+        return dataParent.resolve(name);
     }
 
     public void start() throws IOException {
@@ -68,7 +68,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         noteCrash();
         Files.createDirectories(folder);
-        Files.createDirectories(home);
+        Files.createDirectories(dataParent);
         starts++;
         List<String> command = new ArrayList<>(List.of(
                 launcher.toString(),
@@ -174,19 +174,19 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Returns the node's output from all of its starts, with a separator line at each restart. */
     public String allOutput() throws IOException {
-        List<String> lives = new ArrayList<>();
+        List<String> outputs = new ArrayList<>();
         for (int i = 1; i <= starts; i++) {
-            lives.add(Files.readString(log(i)));
+            outputs.add(Files.readString(log(i)));
         }
-        return lives.stream().collect(Collectors.joining("\n--- restarted ---\n"));
+        return outputs.stream().collect(Collectors.joining("\n--- restarted ---\n"));
     }
 
     private Path log() {
         return log(starts);
     }
 
-    private Path log(int life) {
-        return folder.resolve(name + "-" + life + ".log");
+    private Path log(int startNumber) {
+        return folder.resolve(name + "-" + startNumber + ".log");
     }
 
     @Override

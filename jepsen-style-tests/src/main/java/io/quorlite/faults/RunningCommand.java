@@ -14,13 +14,13 @@ import java.util.function.Predicate;
 
 /** A {@code node-agent} command in progress. Not thread-safe. */
 public final class RunningCommand {
-    private final String line;
+    private final String commandLine;
     private final Process process;
     private final Path out;
     private final Path err;
 
-    private RunningCommand(String line, Process process, Path out, Path err) {
-        this.line = line;
+    private RunningCommand(String commandLine, Process process, Path out, Path err) {
+        this.commandLine = commandLine;
         this.process = process;
         this.out = out;
         this.err = err;
@@ -77,7 +77,7 @@ public final class RunningCommand {
     public CommandResult await(long seconds) throws IOException, InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             killAll();
-            throw new InconclusiveError(line + " did not exit within " + seconds + " s:\n" + output());
+            throw new InconclusiveError(commandLine + " did not exit within " + seconds + " s:\n" + output());
         }
         return new CommandResult(
                 process.exitValue(),

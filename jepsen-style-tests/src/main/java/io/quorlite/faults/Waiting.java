@@ -22,14 +22,14 @@ public final class Waiting {
      * @throws AssertionError after {@code limit}; an {@link InconclusiveError} if every poll threw and the last one
      *     found the node unreachable
      */
-    public static void until(String what, Duration limit, Callable<Boolean> level) throws InterruptedException {
+    public static void until(String what, Duration limit, Callable<Boolean> condition) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         boolean anyPollReturned = false;
         while (true) {
             long startNanos = System.nanoTime();
             Exception last = null;
             try {
-                if (level.call()) {
+                if (condition.call()) {
                     return;
                 }
                 anyPollReturned = true;

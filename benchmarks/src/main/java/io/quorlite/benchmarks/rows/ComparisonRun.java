@@ -52,18 +52,18 @@ public final class ComparisonRun {
                 run(scenario);
             }
         }
-        ordinaryDay();
+        runLightLoad();
     }
 
-    private void ordinaryDay() throws Exception {
+    private void runLightLoad() throws Exception {
         List<ServerGroup> groups = new ArrayList<>();
         for (Kind kind : kinds) {
             groups.add(servers.make(kind, List.of()));
         }
-        try (LightLoad day = new LightLoad(groups, settings.suffix(), settings.minutes())) {
-            if (day.matches(settings.words())) {
-                day.run(settings.pairs());
-                day.rows().forEach(finished);
+        try (LightLoad lightLoad = new LightLoad(groups, settings.suffix(), settings.minutes())) {
+            if (lightLoad.matches(settings.words())) {
+                lightLoad.run(settings.pairs());
+                lightLoad.rows().forEach(finished);
             }
         }
     }

@@ -24,21 +24,21 @@ final class Operator implements AutoCloseable {
 
     private final Members members;
     private final Sampler sampler;
-    private final AbortSignal alarm;
-    private final Consumer<String> news;
-    private volatile boolean over;
+    private final AbortSignal abortSignal;
+    private final Consumer<String> progress;
+    private volatile boolean closed;
     private @Nullable Thread thread;
 
     /**
      * Creates an operator.
      *
-     * @param news receives human-readable progress messages
+     * @param progress receives human-readable progress messages
      */
-    Operator(Members members, Sampler sampler, AbortSignal alarm, Consumer<String> news) {
+    Operator(Members members, Sampler sampler, AbortSignal abortSignal, Consumer<String> progress) {
         this.members = members;
         this.sampler = sampler;
-        this.alarm = alarm;
-        this.news = news;
+        this.abortSignal = abortSignal;
+        this.progress = progress;
     }
 
     void begin(List<Schedule.Step> steps) {
@@ -52,7 +52,7 @@ final class Operator implements AutoCloseable {
      */
     @Override
     public void close() throws InterruptedException {
-        over = true;
+        closed = true;
         if (thread != null) {
             thread.join();
         }
@@ -62,14 +62,14 @@ final class Operator implements AutoCloseable {
         try {
             for (Schedule.Step step : steps) {
                 double wait = Math.max(0, step.atSeconds() - sampler.seconds());
-                if (alarm.await((long) (wait * 1e9)) || over) {
+                if (abortSignal.await((long) (wait * 1e9)) || closed) {
                     return;
                 }
                 restart(step);
             }
         } catch (IOException e) {
-            if (!alarm.isRaised()) { // An earlier abort, such as Ctrl-C, also terminates running commands.
-                alarm.raise(e.toString());
+            if (!abortSignal.isRaised()) { // An earlier abort, such as Ctrl-C, also terminates running commands.
+                abortSignal.raise(e.toString());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -88,7 +88,7 @@ final class Operator implements AutoCloseable {
         double to = sampler.seconds();
         sampler.mark(new Restart(step.node(), from, to, step.kill()));
         String what = step.kill() ? "killed and restarted" : "restarted";
-        news.accept(String.format(Locale.ROOT, "%s %s in %.1f s", member.name(), what, to - from));
+        progress.accept(String.format(Locale.ROOT, "%s %s in %.1f s", member.name(), what, to - from));
     }
 
     /** Configures the cluster to take a backup every {@code seconds}. */
@@ -106,7 +106,7 @@ final class Operator implements AutoCloseable {
                 good += isGood(backup) ? 1 : 0;
             }
         } catch (IOException e) {
-            alarm.raise(e.toString());
+            abortSignal.raise(e.toString());
         }
         return good;
     }

@@ -41,7 +41,7 @@ public final class Soak implements Callable<Integer> {
     private static final int HOURS_MAX = 1_000;
     private static final int RATE_MAX = 1_000;
 
-    private final AbortSignal alarm = new AbortSignal();
+    private final AbortSignal abortSignal = new AbortSignal();
 
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
@@ -89,13 +89,13 @@ public final class Soak implements Callable<Integer> {
             if (!status.isDone()) {
                 System.out.println("interrupted; evaluating the samples so far");
             }
-            soak.alarm.stop();
+            soak.abortSignal.stop();
             Runtime.getRuntime().halt(status.join());
         }));
         CommandLine command = new CommandLine(soak)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler((failure, line, parsed) -> {
-                    failure.printStackTrace(line.getErr());
+                .setExecutionExceptionHandler((failure, commandLine, parsed) -> {
+                    failure.printStackTrace(commandLine.getErr());
                     return 1;
                 });
         status.complete(command.execute(arguments));
@@ -105,10 +105,10 @@ public final class Soak implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (!(hours > 0 && hours <= HOURS_MAX)) {
-            throw refusal("--hours must be more than 0 and at most " + HOURS_MAX + ", such as 8 or 0.1");
+            throw usageError("--hours must be more than 0 and at most " + HOURS_MAX + ", such as 8 or 0.1");
         }
         if (rate < 1 || rate > RATE_MAX) {
-            throw refusal("--rate must be between 1 and " + RATE_MAX);
+            throw usageError("--rate must be between 1 and " + RATE_MAX);
         }
         Path target = root.resolve("benchmarks/target");
         Path results = out == null ? target.resolve("soak") : out;
@@ -116,7 +116,7 @@ public final class Soak implements Callable<Integer> {
         try {
             run = again == null ? run(directory == null ? target : directory, results) : read(again);
         } catch (IOException e) {
-            if (!alarm.isRaised()) {
+            if (!abortSignal.isRaised()) {
                 throw e;
             }
             System.out.println("the run was stopped before there were samples to evaluate");
@@ -128,25 +128,25 @@ public final class Soak implements Callable<Integer> {
     }
 
     private SoakJson.Run run(Path parent, Path results) throws IOException, InterruptedException {
-        String line = String.format(Locale.ROOT, "soak --hours %s --rate %d", hours, rate);
+        String commandLine = String.format(Locale.ROOT, "soak --hours %s --rate %d", hours, rate);
         // Use a dedicated directory, because everything in it is deleted at the end.
         Path data = parent.resolve("soak-" + ProcessHandle.current().pid());
-        return new SoakRun(root.resolve("node-agent/bin/node-agent"), data, results, alarm)
-                .run(new Schedule(hours * 3600), rate, leak, BenchmarkEnvironment.now(line, "no etcd"));
+        return new SoakRun(root.resolve("node-agent/bin/node-agent"), data, results, abortSignal)
+                .run(new Schedule(hours * 3600), rate, leak, BenchmarkEnvironment.now(commandLine, "no etcd"));
     }
 
     private SoakJson.Run read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw refusal("file not found: " + file);
+            throw usageError("file not found: " + file);
         }
         try {
             return SoakJson.read(Files.readString(file));
         } catch (JsonParseException e) {
-            throw refusal(file + " is not a valid soak.json file");
+            throw usageError(file + " is not a valid soak.json file");
         }
     }
 
-    private CommandLine.ParameterException refusal(String why) {
+    private CommandLine.ParameterException usageError(String why) {
         return new CommandLine.ParameterException(new CommandLine(this), why);
     }
 

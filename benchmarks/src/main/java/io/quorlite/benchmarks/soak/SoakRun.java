@@ -29,44 +29,44 @@ final class SoakRun {
     private final Path launcher;
     private final Path data;
     private final Path results;
-    private final AbortSignal alarm;
+    private final AbortSignal abortSignal;
 
     /**
      * Creates a run.
      *
      * @param results the directory to which the nodes' logs are copied
      */
-    SoakRun(Path launcher, Path data, Path results, AbortSignal alarm) {
+    SoakRun(Path launcher, Path data, Path results, AbortSignal abortSignal) {
         this.launcher = launcher;
         this.data = data;
         this.results = results;
-        this.alarm = alarm;
+        this.abortSignal = abortSignal;
     }
 
-    SoakJson.Run run(Schedule schedule, int perSecond, Leak leak, BenchmarkEnvironment circumstances)
+    SoakJson.Run run(Schedule schedule, int perSecond, Leak leak, BenchmarkEnvironment environment)
             throws IOException, InterruptedException {
         try (Members members = new Members(launcher, data, leak, schedule.seconds())) {
-            say("starting three nodes in " + members.folder());
+            print("starting three nodes in " + members.folder());
             members.form();
             Queue<String> news = new ConcurrentLinkedQueue<>();
-            List<MemberClient> apis = new ArrayList<>();
+            List<MemberClient> clients = new ArrayList<>();
             for (SoakNode member : members.all()) {
-                apis.add(
+                clients.add(
                         MemberClient.of(member, members.all().get(0).directory().resolve("pki")));
             }
-            try (Traffic traffic = new Traffic(apis, alarm, schedule.eventSeconds(), schedule.compactionSeconds());
-                    Sampler sampler = new Sampler(members, apis, alarm, System.nanoTime(), schedule.sampleSeconds());
+            try (Traffic traffic = new Traffic(clients, abortSignal, schedule.eventSeconds(), schedule.compactionSeconds());
+                    Sampler sampler = new Sampler(members, clients, abortSignal, System.nanoTime(), schedule.sampleSeconds());
                     FullCollections collections = new FullCollections(members.all(), schedule.compactionSeconds());
-                    Operator operator = new Operator(members, sampler, alarm, news::add)) {
+                    Operator operator = new Operator(members, sampler, abortSignal, news::add)) {
                 operator.scheduleBackups(schedule.backupSeconds());
                 traffic.start(perSecond);
                 operator.begin(schedule.steps(Members.SIZE));
                 watch(schedule.seconds(), traffic, sampler, news);
                 operator.close(); // waits until all nodes are running again
                 Recording recording = sampler.recording();
-                int backups = alarm.isRaised() ? 0 : operator.verifyBackups();
+                int backups = abortSignal.isRaised() ? 0 : operator.verifyBackups();
                 traffic.settle();
-                return new SoakJson.Run(facts(circumstances, traffic, backups), recording);
+                return new SoakJson.Run(facts(environment, traffic, backups), recording);
             } finally {
                 members.copyLogs(results);
             }
@@ -80,25 +80,25 @@ final class SoakRun {
         boolean over = false;
         while (!over) {
             double wait = Math.min(LINE_SECONDS, seconds - sampler.seconds());
-            over = alarm.await((long) (wait * 1e9)) || sampler.seconds() >= seconds;
+            over = abortSignal.await((long) (wait * 1e9)) || sampler.seconds() >= seconds;
             List<String> since = new ArrayList<>();
             for (String one = news.poll(); one != null; one = news.poll()) {
                 since.add(one);
             }
             double now = sampler.seconds();
             double perSecond = (traffic.answered() - answered) / (now - from);
-            say(MinuteLine.of(sampler.recording(), now, perSecond, since));
+            print(MinuteLine.of(sampler.recording(), now, perSecond, since));
             answered = traffic.answered();
             from = now;
         }
     }
 
-    private SoakJson.Facts facts(BenchmarkEnvironment circumstances, Traffic traffic, int backups) {
+    private SoakJson.Facts facts(BenchmarkEnvironment environment, Traffic traffic, int backups) {
         return new SoakJson.Facts(
-                circumstances, traffic.answered(), traffic.refused(), traffic.changes(), backups, alarm.failure());
+                environment, traffic.answered(), traffic.refused(), traffic.changes(), backups, abortSignal.failure());
     }
 
-    private static void say(String line) {
+    private static void print(String line) {
         System.out.println(line);
     }
 }

@@ -13,7 +13,7 @@ final class DqliteNodes implements RunningDatabase {
     }
 
     @Override
-    public SystemUnderTest contestant() {
+    public SystemUnderTest system() {
         return SystemUnderTest.DQLITE;
     }
 

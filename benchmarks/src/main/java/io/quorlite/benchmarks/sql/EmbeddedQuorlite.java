@@ -46,7 +46,7 @@ final class EmbeddedQuorlite implements RunningDatabase {
     }
 
     @Override
-    public SystemUnderTest contestant() {
+    public SystemUnderTest system() {
         return SystemUnderTest.OURS;
     }
 

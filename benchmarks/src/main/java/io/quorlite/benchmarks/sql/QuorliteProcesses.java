@@ -26,7 +26,7 @@ final class QuorliteProcesses implements RunningDatabase {
     }
 
     @Override
-    public SystemUnderTest contestant() {
+    public SystemUnderTest system() {
         return SystemUnderTest.OURS;
     }
 

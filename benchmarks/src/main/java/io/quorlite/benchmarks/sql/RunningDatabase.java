@@ -4,7 +4,7 @@ package io.quorlite.benchmarks.sql;
 interface RunningDatabase extends AutoCloseable {
     String NAME = "bench";
 
-    SystemUnderTest contestant();
+    SystemUnderTest system();
 
     /**
      * Opens a client connection.

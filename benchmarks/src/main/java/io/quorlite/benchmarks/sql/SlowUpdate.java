@@ -69,9 +69,9 @@ final class SlowUpdate {
             OpenLoop puts = new OpenLoop(new Puts(target, KEYS, VALUE_BYTES), PUTS_PER_SECOND);
             puts.run(Math.min(settings.warmUpSeconds(), settings.updateSeconds()));
             for (int pair = 0; pair < settings.pairs(); pair++) {
-                Histogram calm = puts.run(settings.updateSeconds()).latency();
-                row.add(SystemUnderTest.OURS, beside(puts, calm, () -> updateOurs(ours, steps)));
-                row.add(SystemUnderTest.SQLITE, beside(puts, calm, () -> updatePlain(files, steps)));
+                Histogram baseline = puts.run(settings.updateSeconds()).latency();
+                row.add(SystemUnderTest.OURS, measureDuring(puts, baseline, () -> updateOurs(ours, steps)));
+                row.add(SystemUnderTest.SQLITE, measureDuring(puts, baseline, () -> updatePlain(files, steps)));
             }
         } finally {
             files.forEach(SqliteBaseline::close);
@@ -79,15 +79,15 @@ final class SlowUpdate {
         return row;
     }
 
-    private static void makeTable(RunningDatabase served) throws Exception {
-        try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
+    private static void makeTable(RunningDatabase database) throws Exception {
+        try (BenchmarkConnection client = database.open(ClientPlacement.LEADER, 0)) {
             client.update("CREATE TABLE slow (steps INTEGER)");
             client.update("INSERT INTO slow VALUES (0)");
         }
     }
 
-    private static void update(RunningDatabase served, long steps) throws Exception {
-        try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
+    private static void update(RunningDatabase database, long steps) throws Exception {
+        try (BenchmarkConnection client = database.open(ClientPlacement.LEADER, 0)) {
             client.update(UPDATE, steps);
         }
     }
@@ -152,10 +152,10 @@ final class SlowUpdate {
     /**
      * Sends puts while {@code work} runs, and returns their p99 increase over the baseline {@code calm}, in percent.
      */
-    private static Repetition beside(OpenLoop puts, Histogram calm, Task work) throws Exception {
+    private static Repetition measureDuring(OpenLoop puts, Histogram baseline, Task work) throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
         try {
-            Histogram latency = new Histogram(calm);
+            Histogram latency = new Histogram(baseline);
             long errors = 0;
             Future<?> working = thread.submit(() -> {
                 work.run();
@@ -167,7 +167,7 @@ final class SlowUpdate {
                 errors += seen.errors();
             }
             working.get();
-            double ratio = latency.getValueAtPercentile(99) / (double) calm.getValueAtPercentile(99);
+            double ratio = latency.getValueAtPercentile(99) / (double) baseline.getValueAtPercentile(99);
             return new Repetition(
                     (ratio - 1) * 100,
                     latency.getValueAtPercentile(50) / 1e3,

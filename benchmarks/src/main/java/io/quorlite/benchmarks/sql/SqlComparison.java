@@ -76,7 +76,7 @@ final class SqlComparison {
         try (BenchmarkConnection client = served.open(ClientPlacement.LEADER, 0)) {
             SqlWork.makeTables(client);
         }
-        if (served.contestant() == SystemUnderTest.OURS) { // the other systems are native code and need no JIT warm-up
+        if (served.system() == SystemUnderTest.OURS) { // the other systems are native code and need no JIT warm-up
             try (SqlLoop warming = new SqlLoop(
                     SqlWork::transfer, WARM_UP_CLIENTS, client -> served.open(ClientPlacement.ALL, client))) {
                 warming.run(settings.warmUpSeconds());
@@ -87,13 +87,13 @@ final class SqlComparison {
     private SqlRow row(SqlWorkload workload, List<RunningDatabase> all) throws Exception {
         SqlRow row = new SqlRow(workload.name(), Unit.PER_SECOND, workload.goals());
         List<RunningDatabase> served =
-                all.stream().filter(one -> workload.has(one.contestant())).toList();
+                all.stream().filter(one -> workload.has(one.system())).toList();
         List<SqlLoop> loops = new ArrayList<>();
         try {
             for (RunningDatabase one : served) {
                 SqlLoop loop = new SqlLoop(
                         workload.work(),
-                        workload.clients(one.contestant()),
+                        workload.clients(one.system()),
                         client -> one.open(workload.place(), client));
                 loops.add(loop);
                 loop.run(settings.seconds()); // unmeasured warm-up of this workload's code paths
@@ -101,7 +101,7 @@ final class SqlComparison {
             for (int pair = 0; pair < settings.pairs(); pair++) {
                 for (int i = 0; i < loops.size(); i++) {
                     LoadResult seen = loops.get(i).run(settings.seconds());
-                    row.add(served.get(i).contestant(), Repetition.of(seen));
+                    row.add(served.get(i).system(), Repetition.of(seen));
                 }
             }
         } finally {

@@ -32,12 +32,12 @@ final class SqlLoop implements AutoCloseable {
     private final ExecutorService threads;
     private final AtomicLong next = new AtomicLong();
 
-    SqlLoop(SqlWork work, int count, ConnectionFactory door) throws Exception {
+    SqlLoop(SqlWork work, int count, ConnectionFactory factory) throws Exception {
         this.work = work;
         this.threads = Executors.newFixedThreadPool(count);
         try {
             for (int i = 0; i < count; i++) {
-                clients.add(new Client(i, door));
+                clients.add(new Client(i, factory));
             }
         } catch (Exception e) {
             close();
@@ -69,14 +69,14 @@ final class SqlLoop implements AutoCloseable {
     /** One client's connection and loop. Used by one thread at a time. */
     private final class Client {
         private final int number;
-        private final ConnectionFactory door;
+        private final ConnectionFactory factory;
         private final long pause;
         private @Nullable BenchmarkConnection connection;
 
-        Client(int number, ConnectionFactory door) throws Exception {
+        Client(int number, ConnectionFactory factory) throws Exception {
             this.number = number;
-            this.door = door;
-            BenchmarkConnection first = door.open(number);
+            this.factory = factory;
+            BenchmarkConnection first = factory.open(number);
             this.connection = first;
             this.pause = TimeUnit.MILLISECONDS.toNanos(first.pauseMillisMax());
         }
@@ -86,12 +86,12 @@ final class SqlLoop implements AutoCloseable {
             long errors = 0;
             while (System.nanoTime() < end) {
                 long sent = System.nanoTime();
-                long turn = next.getAndIncrement();
-                boolean done = attempt(turn);
+                long sequence = next.getAndIncrement();
+                boolean done = attempt(sequence);
                 while (!done && System.nanoTime() < end) {
                     errors++;
                     LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(pause));
-                    done = attempt(turn);
+                    done = attempt(sequence);
                 }
                 if (done) {
                     latency.recordValue(Math.min(HIGHEST_MICROS, (System.nanoTime() - sent) / 1_000));
@@ -101,11 +101,11 @@ final class SqlLoop implements AutoCloseable {
         }
 
         /** Makes one attempt and returns whether it succeeded. Throws if the error is not retryable. */
-        private boolean attempt(long turn) throws Exception {
-            BenchmarkConnection open = connection == null ? door.open(number) : connection;
+        private boolean attempt(long sequence) throws Exception {
+            BenchmarkConnection open = connection == null ? factory.open(number) : connection;
             connection = open;
             try {
-                work.run(open, turn);
+                work.run(open, sequence);
                 return true;
             } catch (SQLException e) {
                 String state = String.valueOf(e.getSQLState());

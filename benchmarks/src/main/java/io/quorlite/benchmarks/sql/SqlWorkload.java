@@ -47,19 +47,19 @@ record SqlWorkload(
     private static void writes(List<SqlWorkload> all, String name, SqlWork work) {
         Goal asFast = Goal.times(1, DQLITE);
         Goal tenTimes = Goal.times(10, DQLITE);
-        Goal beyondOne = Goal.times(1, SQLITE);
+        Goal atLeastSqlite = Goal.times(1, SQLITE);
         all.add(network(name + ", 1 writer at the leader", 1, ClientPlacement.LEADER, ALL, List.of(asFast), work));
         all.add(network(name + ", 1 writer at a follower", 1, ClientPlacement.FOLLOWER, ALL, List.of(asFast), work));
-        all.add(network(name + ", 16 writers", 16, ClientPlacement.ALL, ALL, List.of(tenTimes, beyondOne), work));
-        all.add(network(name + ", 128 writers", 128, ClientPlacement.ALL, ALL, List.of(beyondOne), work));
+        all.add(network(name + ", 16 writers", 16, ClientPlacement.ALL, ALL, List.of(tenTimes, atLeastSqlite), work));
+        all.add(network(name + ", 128 writers", 128, ClientPlacement.ALL, ALL, List.of(atLeastSqlite), work));
     }
 
     private static void embedded(List<SqlWorkload> all) {
-        Goal beyondOne = Goal.times(1, SQLITE);
-        all.add(process("insert, 16 writers", 16, ClientPlacement.ALL, beyondOne, SqlWork::insert));
-        all.add(process("insert, 128 writers", 128, ClientPlacement.ALL, beyondOne, SqlWork::insert));
-        all.add(process("three statements, 16 writers", 16, ClientPlacement.ALL, beyondOne, SqlWork::transfer));
-        all.add(process("three statements, 128 writers", 128, ClientPlacement.ALL, beyondOne, SqlWork::transfer));
+        Goal atLeastSqlite = Goal.times(1, SQLITE);
+        all.add(process("insert, 16 writers", 16, ClientPlacement.ALL, atLeastSqlite, SqlWork::insert));
+        all.add(process("insert, 128 writers", 128, ClientPlacement.ALL, atLeastSqlite, SqlWork::insert));
+        all.add(process("three statements, 16 writers", 16, ClientPlacement.ALL, atLeastSqlite, SqlWork::transfer));
+        all.add(process("three statements, 128 writers", 128, ClientPlacement.ALL, atLeastSqlite, SqlWork::transfer));
         Goal near = Goal.times(1 / READ_SLOWER_MAX, SQLITE);
         all.add(process("point read", 1, ClientPlacement.LEADER, near, SqlWork::read));
         all.add(process("point read, stale", 1, ClientPlacement.STALE, near, SqlWork::read));

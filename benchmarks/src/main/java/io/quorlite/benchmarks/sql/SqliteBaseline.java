@@ -18,7 +18,7 @@ final class SqliteBaseline implements RunningDatabase {
     }
 
     @Override
-    public SystemUnderTest contestant() {
+    public SystemUnderTest system() {
         return SystemUnderTest.SQLITE;
     }
 

@@ -53,7 +53,7 @@ final class BackoffTimer implements Timer {
         private final TimeUnit unit;
         // the number of unextended timeouts that have elapsed; this and the following fields are guarded by this
         private long passed;
-        private boolean hurried;
+        private boolean expiredEarly;
         private State state = State.PENDING;
         private Timeout current;
 
@@ -69,7 +69,7 @@ final class BackoffTimer implements Timer {
         /** Makes the timeout expire now, on the timer's thread. */
         synchronized void expire() {
             if (state == State.PENDING && current.cancel()) {
-                hurried = true;
+                expiredEarly = true;
                 current = timer.newTimeout(this, 0, unit);
             }
         }
@@ -81,7 +81,7 @@ final class BackoffTimer implements Timer {
                     return;
                 }
                 passed++;
-                boolean early = !hurried && passed * delay < backoff.withBackoff(delay);
+                boolean early = !expiredEarly && passed * delay < backoff.withBackoff(delay);
                 if (early || (waitsForLeader && !backoff.mayStand())) {
                     current = timer.newTimeout(this, delay, unit);
                     return;

@@ -9,13 +9,13 @@ import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
 @FunctionalInterface
 public interface InstallGate {
     /** The gate that passes every InstallSnapshot request to SOFAJRaft immediately. */
-    InstallGate OPEN = (request, turn) -> turn.install(() -> {});
+    InstallGate OPEN = (request, pending) -> pending.install(() -> {});
 
     /**
      * Receives a leader's InstallSnapshot request, which waits until a method of {@code turn} is called. Called on the
      * network event loop; must not block.
      */
-    void requested(InstallSnapshotRequest request, PendingInstall turn);
+    void requested(InstallSnapshotRequest request, PendingInstall pending);
 
     /**
      * An InstallSnapshot request that is being held back from SOFAJRaft. Exactly one method is called, once, from any
@@ -26,7 +26,7 @@ public interface InstallGate {
          * Passes the InstallSnapshot request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not
          * block.
          */
-        void install(Runnable over);
+        void install(Runnable finished);
 
         /** Fails the InstallSnapshot request, so that the leader resends it for its newest snapshot. */
         void requestRetry();

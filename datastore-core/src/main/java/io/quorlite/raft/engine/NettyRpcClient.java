@@ -40,7 +40,7 @@ final class NettyRpcClient implements RpcClient {
     private @Nullable PeerTransport transport;
     private @Nullable QuorliteNodeOptions options;
     private @Nullable PeerListener listener;
-    private volatile boolean connectionsAsked;
+    private volatile boolean connectionRequested;
     private @Nullable ReplicatorGroup replicators;
 
     /**
@@ -88,7 +88,7 @@ final class NettyRpcClient implements RpcClient {
                 // A leader that could not reach the peer at first has no replicator for it until checkReplicator is
                 // called. That call takes the node's lock, so it must not run on an event loop. Until SOFAJRaft first
                 // requests a connection, the replicator group is still being constructed.
-                if (connectionsAsked) {
+                if (connectionRequested) {
                     replicators.checkReplicator(PeerIds.of(memberId), true);
                 }
             }
@@ -97,13 +97,13 @@ final class NettyRpcClient implements RpcClient {
 
     @Override
     public boolean checkConnection(Endpoint endpoint) {
-        connectionsAsked = true;
+        connectionRequested = true;
         return transport().isConnected(PeerIds.memberId(endpoint));
     }
 
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        connectionsAsked = true;
+        connectionRequested = true;
         return createIfAbsent ? transport().connect(PeerIds.memberId(endpoint)) : checkConnection(endpoint);
     }
 
@@ -126,10 +126,10 @@ final class NettyRpcClient implements RpcClient {
                     .setErrorMsg(connected ? "OK" : "not connected yet")
                     .build();
         }
-        CompletableFuture<Message> answer = new CompletableFuture<>();
-        call(endpoint, request, timeoutMillis, answer::complete, answer::completeExceptionally);
+        CompletableFuture<Message> result = new CompletableFuture<>();
+        call(endpoint, request, timeoutMillis, result::complete, result::completeExceptionally);
         try {
-            return answer.get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
+            return result.get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RemotingException failure ? failure : new RemotingException(e.getCause());
         } catch (TimeoutException e) {
@@ -181,7 +181,7 @@ final class NettyRpcClient implements RpcClient {
                 ? TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 : options.responseTimeoutNanos(kind, timeoutMillis);
         long memberId = PeerIds.memberId(endpoint);
-        PeerResponses.Request asked =
+        PeerResponses.Request tracked =
                 options == null ? null : options.responses().sent(memberId, message);
         ReplyListener reply = new ReplyListener() {
             @Override
@@ -194,8 +194,8 @@ final class NettyRpcClient implements RpcClient {
                     failed.take(new RemotingException(e));
                     return;
                 }
-                if (asked != null) {
-                    asked.answered(response);
+                if (tracked != null) {
+                    tracked.answered(response);
                 }
                 answered.take(response);
             }
@@ -207,8 +207,8 @@ final class NettyRpcClient implements RpcClient {
             }
 
             private void over() {
-                if (asked != null) {
-                    asked.failed();
+                if (tracked != null) {
+                    tracked.failed();
                 }
             }
         };
@@ -228,16 +228,16 @@ final class NettyRpcClient implements RpcClient {
      * thread is its executor.
      */
     private void answered(Endpoint endpoint, InvokeCallback callback, Message response) {
-        Runnable takeUp = () -> {
+        Runnable deliver = () -> {
             callback.complete(response, null);
             if (response instanceof AppendEntriesResponse && options != null) {
                 options.replication().answered(PeerIds.memberId(endpoint));
             }
         };
         if (callback.executor() instanceof ResponseExecutor loop && loop.isCurrentThread()) {
-            takeUp.run();
+            deliver.run();
         } else {
-            complete(callback, takeUp);
+            complete(callback, deliver);
         }
     }
 

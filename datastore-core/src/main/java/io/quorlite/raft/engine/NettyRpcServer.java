@@ -127,8 +127,8 @@ public final class NettyRpcServer implements RpcServer {
      * Makes the server reject the leader's log entries while {@code room} returns false, which means that the disk is
      * full. {@code room} is called on the event loop.
      */
-    public void takeEntriesWhile(BooleanSupplier room) {
-        this.hasFreeSpace = room;
+    public void acceptEntriesWhile(BooleanSupplier hasFreeSpace) {
+        this.hasFreeSpace = hasFreeSpace;
     }
 
     @Override
@@ -300,10 +300,10 @@ public final class NettyRpcServer implements RpcServer {
         }
 
         @Override
-        public void install(Runnable over) {
-            RpcContext way = new Context(request, contexts.of(request.fromMemberId()), over);
+        public void install(Runnable finished) {
+            RpcContext context = new Context(request, contexts.of(request.fromMemberId()), finished);
             try {
-                installer.execute(() -> processor.handleRequest(way, message));
+                installer.execute(() -> processor.handleRequest(context, message));
             } catch (RejectedExecutionException e) {
                 request.refuseOverloaded(); // the server is shutting down
             }

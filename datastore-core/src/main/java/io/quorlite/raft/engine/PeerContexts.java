@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class PeerContexts implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(PeerContexts.class);
 
-    private static final long AWAY_MILLIS = 5_000;
+    private static final long DISCONNECTED_MILLIS = 5_000;
 
     /**
      * The time after which a leader's connection is reset if its AppendEntries requests keep arriving but none is
@@ -57,7 +57,7 @@ final class PeerContexts implements PeerListener {
 
     @Override
     public void inboundDisconnected(long memberId) {
-        transport.runOnEventThreadAfter(AWAY_MILLIS, () -> {
+        transport.runOnEventThreadAfter(DISCONNECTED_MILLIS, () -> {
             if (!transport.hasInboundConnection(memberId)) {
                 drop(memberId);
             }
@@ -82,8 +82,8 @@ final class PeerContexts implements PeerListener {
         private final long memberId;
         private final Map<String, Object> attributes = new ConcurrentHashMap<>();
         private final VoteOrdering voteOrdering = new VoteOrdering();
-        private int unanswered; // guarded by this, like movedNanos
-        private long movedNanos; // the time of the last response, or of the first request after an idle period
+        private int unanswered; // guarded by this, like lastProgressNanos
+        private long lastProgressNanos; // the time of the last response, or of the first request after an idle period
 
         MemberConnection(long memberId) {
             this.memberId = memberId;
@@ -102,10 +102,10 @@ final class PeerContexts implements PeerListener {
             synchronized (this) {
                 long now = System.nanoTime();
                 if (unanswered == 0) {
-                    movedNanos = now;
+                    lastProgressNanos = now;
                 }
                 unanswered++;
-                stalled = now - movedNanos > stalledNanos;
+                stalled = now - lastProgressNanos > stalledNanos;
                 if (stalled) {
                     unanswered = 0;
                 }
@@ -122,7 +122,7 @@ final class PeerContexts implements PeerListener {
          */
         synchronized void answered() {
             unanswered = Math.max(0, unanswered - 1);
-            movedNanos = System.nanoTime();
+            lastProgressNanos = System.nanoTime();
         }
 
         @Override

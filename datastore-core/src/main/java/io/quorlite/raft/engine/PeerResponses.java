@@ -19,10 +19,10 @@ public final class PeerResponses {
      *
      * @param matchIndex the highest index up to which the member's log is known to match the leader's
      * @param silentNanos the time since its last response; {@code Long.MAX_VALUE} if it has not responded in this term
-     * @param copying whether a snapshot is being sent to it
-     * @param copied whether a snapshot was or is being sent to it in this term
+     * @param sendingSnapshot whether a snapshot is being sent to it
+     * @param snapshotSent whether a snapshot was or is being sent to it in this term
      */
-    public record View(long matchIndex, long silentNanos, boolean copying, boolean copied) {
+    public record View(long matchIndex, long silentNanos, boolean sendingSnapshot, boolean snapshotSent) {
         static final View NOTHING = new View(0, Long.MAX_VALUE, false, false);
 
         /** Returns whether the member responded within the last {@code millis} milliseconds. */
@@ -35,8 +35,8 @@ public final class PeerResponses {
 
     /** Returns the state of {@code memberId} as this member observed it while it was the leader of {@code term}. */
     public View view(long memberId, long term) {
-        PeerState heard = members.get(memberId);
-        return heard == null ? View.NOTHING : heard.view(term);
+        PeerState state = members.get(memberId);
+        return state == null ? View.NOTHING : state.view(term);
     }
 
     /**
@@ -46,33 +46,33 @@ public final class PeerResponses {
     @Nullable Request sent(long memberId, Message request) {
         if (request instanceof AppendEntriesRequest append) {
             return new Request(
-                    heard(memberId), append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount(), false);
+                    stateOf(memberId), append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount(), false);
         }
         if (request instanceof InstallSnapshotRequest install) {
-            PeerState heard = heard(memberId);
-            heard.copies(install.getTerm(), 1);
-            return new Request(heard, install.getTerm(), 0, true);
+            PeerState state = stateOf(memberId);
+            state.copies(install.getTerm(), 1);
+            return new Request(state, install.getTerm(), 0, true);
         }
         return null;
     }
 
-    private PeerState heard(long memberId) {
-        PeerState heard = members.get(memberId);
-        return heard != null ? heard : members.computeIfAbsent(memberId, id -> new PeerState());
+    private PeerState stateOf(long memberId) {
+        PeerState state = members.get(memberId);
+        return state != null ? state : members.computeIfAbsent(memberId, id -> new PeerState());
     }
 
     /** An in-flight AppendEntries or InstallSnapshot request to a follower. Does not retain the request's entries. */
     static final class Request {
-        private final PeerState heard;
+        private final PeerState state;
         private final long term;
         private final long lastIndex;
-        private final boolean copy;
+        private final boolean snapshot;
 
-        private Request(PeerState heard, long term, long lastIndex, boolean copy) {
-            this.heard = heard;
+        private Request(PeerState state, long term, long lastIndex, boolean snapshot) {
+            this.state = state;
             this.term = term;
             this.lastIndex = lastIndex;
-            this.copy = copy;
+            this.snapshot = snapshot;
         }
 
         void answered(Message response) {
@@ -80,7 +80,7 @@ public final class PeerResponses {
                     && append.getSuccess()
                     && !append.hasErrorResponse()
                     && append.getTerm() == term;
-            heard.answered(term, matches ? lastIndex : 0);
+            state.answered(term, matches ? lastIndex : 0);
             over();
         }
 
@@ -89,8 +89,8 @@ public final class PeerResponses {
         }
 
         private void over() {
-            if (copy) {
-                heard.copies(term, -1);
+            if (snapshot) {
+                state.copies(term, -1);
             }
         }
     }

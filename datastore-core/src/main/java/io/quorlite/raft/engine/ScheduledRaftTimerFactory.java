@@ -32,7 +32,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     /** The timer settings of the node that the current thread is starting. */
     private static final ThreadLocal<@Nullable Starting> STARTING = new ThreadLocal<>();
 
-    private record Starting(ElectionBackoff patience, UnaryOperator<Timer> timers) {}
+    private record Starting(ElectionBackoff backoff, UnaryOperator<Timer> timers) {}
 
     /**
      * Runs {@code init} to start a node whose election timers back off according to {@code patience}. SOFAJRaft shares
@@ -40,13 +40,13 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
      *
      * @param timers wraps the election, vote and step-down timers
      */
-    static boolean startWithBackoff(ElectionBackoff patience, UnaryOperator<Timer> timers, BooleanSupplier init) {
-        STARTING.set(new Starting(patience, timers));
+    static boolean startWithBackoff(ElectionBackoff backoff, UnaryOperator<Timer> timers, BooleanSupplier init) {
+        STARTING.set(new Starting(backoff, timers));
         try {
             return init.getAsBoolean();
         } finally {
             STARTING.remove();
-            patience.started();
+            backoff.started();
         }
     }
 
@@ -63,7 +63,7 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     private Timer backoffTimer(String name, boolean waitsForLeader) {
         Starting node = STARTING.get();
         Timer timer = createTimer(name);
-        return node == null ? timer : new BackoffTimer(node.timers.apply(timer), node.patience, waitsForLeader);
+        return node == null ? timer : new BackoffTimer(node.timers.apply(timer), node.backoff, waitsForLeader);
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A late reader can block only on the log's own lock, so a large process needs to inspect only a few threads. Stacks
  * are sampled once per compaction, which happens every few thousand entries, and again only while a reader is late. Any
- * thread may call {@link #arrived}; the other methods must not be called concurrently.
+ * thread may call {@link #readFinished}; the other methods must not be called concurrently.
  */
 final class LateReaders {
     private static final Logger log = LoggerFactory.getLogger(LateReaders.class);
@@ -43,11 +43,11 @@ final class LateReaders {
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
     /**
      * How long a log compaction waits for reads in progress. After that it is skipped, and a later compaction drops the
-     * entries; {@link #CUT_DELAY_NANOS_MAX} limits that delay.
+     * entries; {@link #COMPACTION_DELAY_NANOS_MAX} limits that delay.
      */
-    private static final long CUT_WAIT_MILLIS_MAX = 10;
+    private static final long COMPACTION_WAIT_MILLIS_MAX = 10;
 
-    private static final long CUT_DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final long COMPACTION_DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     /**
      * How long a log truncation waits for reads in progress. Such reads come from the replicators of a deposed leader
      * whose entries are being overwritten.
@@ -55,7 +55,7 @@ final class LateReaders {
     private static final long TRUNCATION_WAIT_MILLIS_MAX = 10_000;
 
     private final ReentrantReadWriteLock lock;
-    private final Set<Long> arrived = ConcurrentHashMap.newKeySet();
+    private final Set<Long> readFinished = ConcurrentHashMap.newKeySet();
     private volatile boolean awaited;
     private long delayedSinceNanos;
     private boolean delayed;
@@ -73,9 +73,9 @@ final class LateReaders {
      * Records that the calling thread has finished reading the log, so that a compaction or truncation need no longer
      * wait for it.
      */
-    void arrived() {
+    void readFinished() {
         if (awaited) {
-            arrived.add(Thread.currentThread().getId());
+            readFinished.add(Thread.currentThread().getId());
         }
     }
 
@@ -84,7 +84,7 @@ final class LateReaders {
      * later compaction drops them.
      */
     boolean mayCompact() {
-        if (awaitPassed(CUT_WAIT_MILLIS_MAX)) {
+        if (awaitReadsFinished(COMPACTION_WAIT_MILLIS_MAX)) {
             delayed = false;
             return true;
         }
@@ -94,7 +94,7 @@ final class LateReaders {
             delayedSinceNanos = now;
         }
         // after a minute, compact anyway: a hung reader must not let the log fill the disk
-        return now - delayedSinceNanos > CUT_DELAY_NANOS_MAX;
+        return now - delayedSinceNanos > COMPACTION_DELAY_NANOS_MAX;
     }
 
     /**
@@ -102,7 +102,7 @@ final class LateReaders {
      * seconds.
      */
     void awaitLast() {
-        if (!awaitPassed(TRUNCATION_WAIT_MILLIS_MAX)) {
+        if (!awaitReadsFinished(TRUNCATION_WAIT_MILLIS_MAX)) {
             log.warn("timed out waiting for a thread that is reading the Raft log; truncating the log anyway");
         }
     }
@@ -111,14 +111,14 @@ final class LateReaders {
      * Waits until all reads currently in progress have finished. Returns false if that takes longer than
      * {@code millisMax}.
      */
-    private boolean awaitPassed(long millisMax) {
+    private boolean awaitReadsFinished(long millisMax) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         awaited = true;
         try {
             Set<Long> late = readingThreads();
             while (true) {
                 // these threads have finished their read, and their next one is checked against the new log bounds
-                late.removeAll(arrived);
+                late.removeAll(readFinished);
                 boolean passed = late.isEmpty() && !lock.hasQueuedThreads();
                 if (passed || System.nanoTime() > end) {
                     return passed;
@@ -128,7 +128,7 @@ final class LateReaders {
             }
         } finally {
             awaited = false;
-            arrived.clear();
+            readFinished.clear();
         }
     }
 

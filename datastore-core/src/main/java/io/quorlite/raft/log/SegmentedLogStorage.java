@@ -220,7 +220,7 @@ public final class SegmentedLogStorage implements LogStorage {
             return index < firstIndex || index > lastIndex ? 0 : terms.at(index);
         } finally {
             lock.readLock().unlock();
-            readers.arrived();
+            readers.readFinished();
         }
     }
 
@@ -242,7 +242,7 @@ public final class SegmentedLogStorage implements LogStorage {
             return null;
         } finally {
             lock.readLock().unlock();
-            readers.arrived();
+            readers.readFinished();
         }
     }
 

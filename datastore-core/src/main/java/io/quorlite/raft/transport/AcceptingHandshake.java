@@ -43,7 +43,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     private final PeerTransportConfig config;
     private final Admission admission;
     private final Owner owner;
-    private boolean over;
+    private boolean finished;
 
     AcceptingHandshake(PeerTransportConfig config, Admission admission, Owner owner) {
         this.config = config;
@@ -56,7 +56,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
         ctx.executor()
                 .schedule(
                         () -> {
-                            if (!over) {
+                            if (!finished) {
                                 refuse(ctx, "the peer sent no handshake message before the timeout");
                             }
                         },
@@ -67,18 +67,18 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (over) {
+        if (finished) {
             in.skipBytes(in.readableBytes());
         } else if (!Hello.mayBegin(in)) {
             String bytes = ByteBufUtil.hexDump(in, in.readerIndex(), Math.min(in.readableBytes(), SHOWN_BYTES));
             in.skipBytes(in.readableBytes());
             refuse(ctx, "the client does not use the Quorlite peer protocol: its first bytes are " + bytes);
         } else if (in.readableBytes() >= Hello.BYTES) {
-            answer(ctx, Hello.read(in));
+            respond(ctx, Hello.read(in));
         }
     }
 
-    private void answer(ChannelHandlerContext ctx, Hello hello) {
+    private void respond(ChannelHandlerContext ctx, Hello hello) {
         String problem = problem(hello);
         int status = Hello.REFUSED;
         PeerTls tls = config.tls();
@@ -100,14 +100,14 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
                         hello.fromMemberId())
                 .write(reply);
         if (problem == null) {
-            over = true;
+            finished = true;
             PeerConnection connection = owner.create(ctx, hello.fromMemberId());
             // Queue the response before the connection can write any frame.
             ctx.writeAndFlush(reply);
             ctx.pipeline().replace(this, "connection", connection);
             owner.established(connection);
         } else {
-            over = true;
+            finished = true;
             byte[] text = problem.getBytes(StandardCharsets.UTF_8);
             byte[] reason = Arrays.copyOf(text, Math.min(text.length, Hello.REASON_BYTES_MAX));
             reply.writeShort(reason.length).writeBytes(reason);
@@ -136,7 +136,7 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     }
 
     private void refuse(ChannelHandlerContext ctx, @Nullable String reason) {
-        over = true;
+        finished = true;
         owner.refused(ctx, reason);
         ctx.close();
     }
@@ -144,14 +144,14 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         super.channelInactive(ctx);
-        if (!over) {
+        if (!finished) {
             refuse(ctx, null); // not logged: this is usually just a check whether the port is open
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (!over) {
+        if (!finished) {
             // If the connecting peer aborted the TLS handshake, that peer logs the reason itself.
             refuse(ctx, PeerTls.isAbortedByPeer(cause) ? null : PeerTls.describe(cause));
         }

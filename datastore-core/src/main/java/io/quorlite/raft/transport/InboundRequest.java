@@ -31,7 +31,7 @@ public final class InboundRequest implements PeerReply {
     }
 
     public void send(FrameBody body) {
-        answer(Frame.REPLY, body);
+        respond(Frame.REPLY, body);
     }
 
     @Override
@@ -50,10 +50,10 @@ public final class InboundRequest implements PeerReply {
     }
 
     private void fail(int failure, String message) {
-        answer(Frame.REPLY | Frame.FAILURE, FrameBody.failure(failure, message));
+        respond(Frame.REPLY | Frame.FAILURE, FrameBody.failure(failure, message));
     }
 
-    private void answer(int flags, FrameBody body) {
+    private void respond(int flags, FrameBody body) {
         if (answered.compareAndSet(false, true)) {
             connection.reply(kind, flags, requestId, body);
         }

@@ -25,7 +25,7 @@ final class PeerBuffers implements AutoCloseable {
     private static final int PAGE_BYTES = 8 << 10;
     private static final int CHUNK_ORDER = 9;
     static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
-    private static final int PIECE_BYTES = 4 * PAGE_BYTES;
+    private static final int ANCHOR_BYTES = 4 * PAGE_BYTES;
     private static final int ARENAS = 1;
 
     /**
@@ -62,12 +62,12 @@ final class PeerBuffers implements AutoCloseable {
         try {
             for (long chunks = Math.max(1, bytes / CHUNK_BYTES); chunks > 0; chunks--) {
                 long before = usedBytes();
-                ByteBuf piece = allocator.directBuffer(PIECE_BYTES);
+                ByteBuf buffer = allocator.directBuffer(ANCHOR_BYTES);
                 while (usedBytes() == before) { // allocate until the existing chunks are full and a new one is created
-                    others.add(piece);
-                    piece = allocator.directBuffer(PIECE_BYTES);
+                    others.add(buffer);
+                    buffer = allocator.directBuffer(ANCHOR_BYTES);
                 }
-                anchors.add(piece);
+                anchors.add(buffer);
             }
         } finally {
             others.forEach(ByteBuf::release);

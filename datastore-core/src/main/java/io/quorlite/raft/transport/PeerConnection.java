@@ -185,17 +185,17 @@ final class PeerConnection extends ByteToMessageDecoder {
 
     private ByteBuf encode(int kind, int flags, long requestId, FrameBody body, int frameBytes) {
         ByteBuf frame = Frame.allocate(channel.alloc(), kind, flags, requestId, body.bytes());
-        boolean whole = false;
+        boolean complete = false;
         try {
             body.write(frame);
-            whole = frame.readableBytes() == frameBytes;
+            complete = frame.readableBytes() == frameBytes;
         } finally {
-            if (!whole) {
+            if (!complete) {
                 frame.release();
                 queue.release(frameBytes);
             }
         }
-        if (!whole) {
+        if (!complete) {
             throw new IllegalStateException(
                     "the encoded size of a message of kind " + kind + " differs from its declared size");
         }
@@ -236,7 +236,7 @@ final class PeerConnection extends ByteToMessageDecoder {
 
     private void dispatch(int kind, int flags, long requestId, ByteBuf payload) {
         if ((flags & Frame.REPLY) != 0) {
-            answered(kind, flags, requestId, payload);
+            handleResponse(kind, flags, requestId, payload);
         } else if (kind == PeerKinds.CONTROL) {
             reply(kind, Frame.REPLY, requestId, FrameBody.of(new byte[0]));
         } else {
@@ -244,11 +244,11 @@ final class PeerConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void answered(int kind, int flags, long requestId, ByteBuf payload) {
+    private void handleResponse(int kind, int flags, long requestId, ByteBuf payload) {
         if (kind == PeerKinds.CONTROL) {
             if (pinged) {
                 pinged = false;
-                traffic.answered(System.nanoTime() - pingedNanos);
+                traffic.addRoundTrip(System.nanoTime() - pingedNanos);
             }
             return;
         }
@@ -367,7 +367,7 @@ final class PeerConnection extends ByteToMessageDecoder {
     }
 
     private void reportTraffic() {
-        traffic.moved(queue.flushedBytes() - reportedSentBytes, receivedBytes - reportedReceivedBytes);
+        traffic.addBytes(queue.flushedBytes() - reportedSentBytes, receivedBytes - reportedReceivedBytes);
         reportedSentBytes = queue.flushedBytes();
         reportedReceivedBytes = receivedBytes;
     }

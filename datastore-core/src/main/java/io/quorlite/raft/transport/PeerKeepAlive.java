@@ -34,7 +34,7 @@ final class PeerKeepAlive {
     private boolean received;
     private boolean pinged;
     private int silentTicks;
-    private long flushedAtLastSign;
+    private long flushedAtLastReceive;
     private long unwrittenAtLastTick;
 
     /**
@@ -66,7 +66,7 @@ final class PeerKeepAlive {
             received = false;
             pinged = false;
             silentTicks = 0;
-            flushedAtLastSign = flushedBytes;
+            flushedAtLastReceive = flushedBytes;
             return Verdict.FINE;
         }
         if (sendsPings && !pinged) {
@@ -78,7 +78,7 @@ final class PeerKeepAlive {
             return Verdict.FINE;
         }
         silentTicks++;
-        long grantedTicks = (flushedBytes - flushedAtLastSign) / BYTES_PER_TICK;
+        long grantedTicks = (flushedBytes - flushedAtLastReceive) / BYTES_PER_TICK;
         return silentTicks >= silentTicksMax + grantedTicks ? Verdict.GONE : Verdict.FINE;
     }
 

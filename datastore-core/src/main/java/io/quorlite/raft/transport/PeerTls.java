@@ -97,12 +97,12 @@ public final class PeerTls {
     }
 
     private static @Nullable String refusal(
-            @Nullable X509Certificate certificate, long memberId, CertificateCheck asked) {
+            @Nullable X509Certificate certificate, long memberId, CertificateCheck verifier) {
         if (certificate == null) {
             return "the peer presented no certificate";
         }
         try {
-            return asked.refusal(certificate, memberId);
+            return verifier.refusal(certificate, memberId);
         } catch (RuntimeException e) {
             return "the peer's certificate could not be verified: " + e;
         }

@@ -20,7 +20,7 @@ final class PeerTraffic {
         this.memberId = memberId;
     }
 
-    void moved(long sent, long received) {
+    void addBytes(long sent, long received) {
         sentBytes.add(sent);
         receivedBytes.add(received);
     }
@@ -29,7 +29,7 @@ final class PeerTraffic {
         failures.increment();
     }
 
-    void answered(long nanos) {
+    void addRoundTrip(long nanos) {
         roundTrips.add(nanos);
     }
 

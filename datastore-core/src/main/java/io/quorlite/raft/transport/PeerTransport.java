@@ -116,14 +116,14 @@ public class PeerTransport implements AutoCloseable {
     }
 
     private void check(PeerTls tls, PeerConnection connection) {
-        String refusal = tls.refusalOfEstablished(connection.certificate(), connection.memberId());
-        if (refusal != null) {
+        String rejectionReason = tls.refusalOfEstablished(connection.certificate(), connection.memberId());
+        if (rejectionReason != null) {
             LOG.warn(
                     "{} is closing its connection to {}: {}",
                     MemberIds.text(config.memberId()),
                     MemberIds.text(connection.memberId()),
-                    refusal);
-            connection.close(refusal);
+                    rejectionReason);
+            connection.close(rejectionReason);
         }
     }
 
@@ -173,19 +173,19 @@ public class PeerTransport implements AutoCloseable {
      *     dependent stages must not block
      */
     public CompletableFuture<byte[]> call(long memberId, int kind, byte[] payload, Duration timeout) {
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<byte[]> response = new CompletableFuture<>();
         call(memberId, kind, FrameBody.of(payload), timeout.toNanos(), new ReplyListener() {
             @Override
             public void replied(ByteBuf reply) {
-                answer.complete(ByteBufUtil.getBytes(reply));
+                response.complete(ByteBufUtil.getBytes(reply));
             }
 
             @Override
             public void failed(PeerUnavailableException failure) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
         });
-        return answer;
+        return response;
     }
 
     /**

@@ -22,7 +22,7 @@ final class Exchange {
     private final boolean hasDeadline;
 
     private boolean mayHaveArrived;
-    private byte[] answer = {};
+    private byte[] response = {};
     private int receivedBytes;
     private boolean failing;
     private long failingSinceNanos;
@@ -59,7 +59,7 @@ final class Exchange {
                         return null;
                     }
                     if (isLast(reply)) {
-                        return answer;
+                        return response;
                     }
                     mayHaveArrived = true;
                 }
@@ -88,9 +88,9 @@ final class Exchange {
             long now = System.nanoTime();
             failingSinceNanos = failing ? failingSinceNanos : now;
             failing = true;
-            boolean over = hasDeadline && now - deadlineNanos >= 0
+            boolean timedOut = hasDeadline && now - deadlineNanos >= 0
                     || now - failingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(transport.retryMillis());
-            if (over) {
+            if (timedOut) {
                 throw new SqlTransportException(mayHaveArrived, e.getMessage());
             }
             pause();
@@ -103,15 +103,15 @@ final class Exchange {
      * of the response have now been received.
      */
     private boolean isLast(Reply reply) throws SqlTransportException, SessionException {
-        SessionException refusal = reply.refusal();
-        if (refusal != null && !mayHaveArrived) {
-            throw refusal;
+        SessionException rejection = reply.rejection();
+        if (rejection != null && !mayHaveArrived) {
+            throw rejection;
         }
         return switch (reply.kind()) {
             case RUNNING -> false;
             case ANSWER -> {
                 add(reply.part(), reply.length());
-                yield receivedBytes == answer.length;
+                yield receivedBytes == response.length;
             }
             case NEVER_CAME -> throw new SqlTransportException(false, "the request did not reach the server");
             case NO_SESSION ->
@@ -122,13 +122,13 @@ final class Exchange {
 
     private void add(byte[] part, int length) {
         if (receivedBytes == 0) {
-            answer = part.length == length ? part : new byte[length];
+            response = part.length == length ? part : new byte[length];
         }
-        if (length != answer.length || part.length == 0 || part.length > length - receivedBytes) {
+        if (length != response.length || part.length == 0 || part.length > length - receivedBytes) {
             throw new MalformedMessageException("the chunks of a response have inconsistent lengths");
         }
-        if (part != answer) {
-            System.arraycopy(part, 0, answer, receivedBytes, part.length);
+        if (part != response) {
+            System.arraycopy(part, 0, response, receivedBytes, part.length);
         }
         receivedBytes += part.length;
     }

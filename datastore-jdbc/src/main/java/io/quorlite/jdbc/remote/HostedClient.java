@@ -41,30 +41,30 @@ public final class HostedClient implements AutoCloseable {
      */
     public CompletableFuture<byte[]> handle(byte[] message) {
         try {
-            RemoteRequest ask = RemoteRequest.decode(message);
-            if (ask.kind() == RemoteRequest.Kind.CLOSE) {
-                return close(ask.session());
+            RemoteRequest request = RemoteRequest.decode(message);
+            if (request.kind() == RemoteRequest.Kind.CLOSE) {
+                return close(request.session());
             }
             HostedSession session =
-                    ask.kind() == RemoteRequest.Kind.CALL && ask.number() == 1 ? open(ask) : find(ask.session());
+                    request.kind() == RemoteRequest.Kind.CALL && request.number() == 1 ? open(request) : find(request.session());
             if (session == null) {
                 return reply(Reply.Kind.NO_SESSION);
             }
-            return switch (ask.kind()) {
-                case CALL -> session.call(ask, message.length);
-                case MORE -> session.more(ask.number(), ask.have(), ask.waitMillis());
+            return switch (request.kind()) {
+                case CALL -> session.call(request, message.length);
+                case MORE -> session.poll(request.number(), request.receivedBytes(), request.waitMillis());
                 case CANCEL -> {
-                    session.cancel(ask.number());
+                    session.cancel(request.number());
                     yield reply(Reply.Kind.RUNNING);
                 }
                 case DISCARD -> {
-                    session.discard(ask.number());
+                    session.discard(request.number());
                     yield reply(Reply.Kind.RUNNING);
                 }
                 case CLOSE -> throw new IllegalStateException("unreachable: CLOSE is handled above");
             };
-        } catch (SessionException refusal) {
-            return CompletableFuture.completedFuture(Reply.refused(refusal));
+        } catch (SessionException rejection) {
+            return CompletableFuture.completedFuture(Reply.refused(rejection));
         } catch (MalformedMessageException e) {
             return CompletableFuture.completedFuture(
                     Reply.refused(new SessionException(Condition.REFUSED, String.valueOf(e.getMessage()))));
@@ -79,13 +79,13 @@ public final class HostedClient implements AutoCloseable {
         if (host.isFull()) {
             return false;
         }
-        host.hold(bytes);
+        host.addHeldBytes(bytes);
         return true;
     }
 
     /** Releases memory reserved by {@link #tryReserve}. */
     public void release(int bytes) {
-        host.hold(-bytes);
+        host.addHeldBytes(-bytes);
     }
 
     static CompletableFuture<byte[]> reply(Reply.Kind kind) {
@@ -111,16 +111,16 @@ public final class HostedClient implements AutoCloseable {
      * Returns the session that a request with call number 1 opens, creating the session if necessary. Returns null if
      * the request was delayed and its session is already closed.
      */
-    private @Nullable HostedSession open(RemoteRequest ask) throws SessionException {
-        HostedSession known = find(ask.session());
+    private @Nullable HostedSession open(RemoteRequest request) throws SessionException {
+        HostedSession known = find(request.session());
         synchronized (closedIds) {
-            if (known != null || closedIds.contains(ask.session())) {
+            if (known != null || closedIds.contains(request.session())) {
                 return known;
             }
         }
-        host.opening();
-        HostedSession session = new HostedSession(host, ask.database(), ask.create());
-        sessions.put(ask.session(), session);
+        host.reserveSession();
+        HostedSession session = new HostedSession(host, request.database(), request.create());
+        sessions.put(request.session(), session);
         if (closed) { // this client was closed concurrently, so close the new session too
             close();
         }
@@ -130,7 +130,7 @@ public final class HostedClient implements AutoCloseable {
     private void end(long id, HostedSession session) {
         if (sessions.remove(id, session)) {
             session.close();
-            host.closed();
+            host.releaseSession();
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * only {@link #run} blocks.
  */
 final class HostedSession {
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
     /** The size up to which a response is kept after it was sent, so that the client can request it again. */
     private static final int KEPT_BYTES_MAX = 4 << 10;
@@ -67,38 +67,38 @@ final class HostedSession {
      * Starts a call from the client, unless its call number was already seen. Returns the reply: the first chunk of the
      * response, or {@code RUNNING} if the call outlasts the client's wait time.
      */
-    CompletableFuture<byte[]> call(RemoteRequest ask, int bytes) throws SessionException {
+    CompletableFuture<byte[]> call(RemoteRequest request, int bytes) throws SessionException {
         synchronized (this) {
             if (closed) {
                 return HostedClient.reply(Reply.Kind.NO_SESSION);
             }
-            if (ask.number() > last) {
-                begin(ask, bytes);
+            if (request.number() > last) {
+                begin(request, bytes);
             }
         }
-        return more(ask.number(), 0, ask.waitMillis());
+        return poll(request.number(), 0, request.waitMillis());
     }
 
     /** Starts a call on one of the server's {@code sql-session} threads. The caller must hold this object's lock. */
-    private void begin(RemoteRequest ask, int bytes) throws SessionException {
+    private void begin(RemoteRequest request, int bytes) throws SessionException {
         if (running) {
             throw new SessionException(Condition.OTHER, "the session is still running the previous request");
         }
-        hold(0);
-        if (host.isFull() && SessionCall.isExecute(ask.call())) {
+        setHeldBytes(0);
+        if (host.isFull() && SessionCall.isExecute(request.call())) {
             throw new SessionException(
                     Condition.NO_MEMORY,
                     "the server has reached its memory limit for SQL requests and unread responses; retry later");
         }
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         try {
-            host.threads().execute(() -> run(ask.call(), done));
+            host.threads().execute(() -> run(request.call(), done));
         } catch (RejectedExecutionException e) {
             throw new SessionException(Condition.UNREACHABLE, "this member is shutting down; retry on another member");
         }
-        hold(bytes);
+        setHeldBytes(bytes);
         running = true;
-        last = ask.number();
+        last = request.number();
         response = done;
         if (cancelled == last) {
             beginCancelling(last);
@@ -109,8 +109,8 @@ final class HostedSession {
      * Sets how many bytes this session counts against the server's memory limit, for its last call or that call's
      * response. The caller must hold this object's lock.
      */
-    private void hold(long bytes) {
-        host.hold(bytes - heldBytes);
+    private void setHeldBytes(long bytes) {
+        host.addHeldBytes(bytes - heldBytes);
         heldBytes = bytes;
     }
 
@@ -119,33 +119,33 @@ final class HostedSession {
      * {@code have}, or {@code RUNNING} if the call does not finish within {@code waitMillis}. Reports
      * {@code NEVER_CAME} for a call that has not arrived, and {@code GONE} for a response that is no longer stored.
      */
-    synchronized CompletableFuture<byte[]> more(long number, int have, int waitMillis) {
+    synchronized CompletableFuture<byte[]> poll(long number, int receivedBytes, int waitMillis) {
         usedNanos = host.nanos();
         if (number > last) {
             if (!running) {
                 last = number; // so that the call is not run if it arrives later
                 response = null;
-                hold(0);
+                setHeldBytes(0);
             }
             return HostedClient.reply(Reply.Kind.NEVER_CAME);
         }
-        CompletableFuture<byte[]> asked = response;
-        if (number < last || asked == null) {
+        CompletableFuture<byte[]> pendingResponse = response;
+        if (number < last || pendingResponse == null) {
             return HostedClient.reply(Reply.Kind.GONE);
         }
-        CompletableFuture<byte[]> waiting = asked.isDone()
-                ? asked
-                : asked.copy().completeOnTimeout(NOT_YET, Math.max(1, waitMillis), TimeUnit.MILLISECONDS);
-        return waiting.thenApply(whole -> whole == NOT_YET ? Reply.of(Reply.Kind.RUNNING) : part(number, whole, have));
+        CompletableFuture<byte[]> waiting = pendingResponse.isDone()
+                ? pendingResponse
+                : pendingResponse.copy().completeOnTimeout(NOT_YET, Math.max(1, waitMillis), TimeUnit.MILLISECONDS);
+        return waiting.thenApply(fullResponse -> fullResponse == NOT_YET ? Reply.of(Reply.Kind.RUNNING) : part(number, fullResponse, receivedBytes));
     }
 
-    private byte[] part(long number, byte[] whole, int have) {
-        byte[] reply = Reply.answer(whole, have);
+    private byte[] part(long number, byte[] fullResponse, int receivedBytes) {
+        byte[] reply = Reply.answer(fullResponse, receivedBytes);
         synchronized (this) {
-            boolean told = whole.length - have <= Reply.PART_BYTES;
-            if (told && whole.length > KEPT_BYTES_MAX && number == last) {
+            boolean told = fullResponse.length - receivedBytes <= Reply.PART_BYTES;
+            if (told && fullResponse.length > KEPT_BYTES_MAX && number == last) {
                 response = null;
-                hold(0);
+                setHeldBytes(0);
             }
         }
         return reply;
@@ -156,15 +156,15 @@ final class HostedSession {
         synchronized (sessionLock) {
             told = responseTo(call);
         }
-        boolean over;
+        boolean sessionClosed;
         synchronized (this) {
             running = false;
             cancelling = false;
             usedNanos = host.nanos();
-            hold(closed || told.length <= KEPT_BYTES_MAX ? 0 : told.length);
-            over = closed;
+            setHeldBytes(closed || told.length <= KEPT_BYTES_MAX ? 0 : told.length);
+            sessionClosed = closed;
         }
-        if (over) {
+        if (sessionClosed) {
             closeSession();
         }
         done.complete(told);
@@ -172,7 +172,7 @@ final class HostedSession {
 
     private byte[] responseTo(MessageReader message) {
         try {
-            MessageWriter out = new MessageWriter(ANSWER_BYTES_MAX).octet(0);
+            MessageWriter out = new MessageWriter(RESPONSE_BYTES_MAX).octet(0);
             execute(SessionCall.decode(message), out);
             return finished(out, 0);
         } catch (SessionException e) {
@@ -211,11 +211,11 @@ final class HostedSession {
         try {
             execute(open, call.step(), out);
         } catch (TooLongException e) {
-            boolean kept = call.step() instanceof Execute execute
+            boolean mayHaveCommitted = call.step() instanceof Execute execute
                     && RequestEffects.mayCommit(execute.request(), inTransaction, false);
             throw new SessionException(
-                    kept ? Condition.OUTCOME_UNKNOWN : Condition.TOO_LARGE,
-                    "the response exceeds the limit of " + ANSWER_BYTES_MAX + " bytes; fetch fewer rows at a time");
+                    mayHaveCommitted ? Condition.OUTCOME_UNKNOWN : Condition.TOO_LARGE,
+                    "the response exceeds the limit of " + RESPONSE_BYTES_MAX + " bytes; fetch fewer rows at a time");
         }
     }
 
@@ -288,13 +288,13 @@ final class HostedSession {
     private void beginCancelling(long number) {
         cancelling = true;
         try {
-            host.threads().execute(() -> cancelUntilOver(number));
+            host.threads().execute(() -> cancelUntilFinished(number));
         } catch (RejectedExecutionException e) {
             // The SessionHost is closing, which ends all calls anyway.
         }
     }
 
-    private void cancelUntilOver(long number) {
+    private void cancelUntilFinished(long number) {
         try {
             while (cancelIfRunning(number)) {
                 TimeUnit.MILLISECONDS.sleep(CANCEL_AGAIN_MILLIS);
@@ -341,7 +341,7 @@ final class HostedSession {
                 }
             } else {
                 response = null;
-                hold(0);
+                setHeldBytes(0);
             }
         }
         if (runs) {

@@ -21,7 +21,7 @@ final class LastWriteTracker {
      * Records that the session was reopened on the server, which loses the values of {@code last_insert_rowid()} and
      * {@code changes()} from earlier writes.
      */
-    void forget() {
+    void sessionReopened() {
         rowidForgotten |= inserted;
         changesForgotten |= changed;
         inserted = false;
@@ -34,7 +34,7 @@ final class LastWriteTracker {
      *
      * @throws SessionException if the request reads such a value
      */
-    void require(Request request) throws SessionException {
+    void checkAvailable(Request request) throws SessionException {
         if (!rowidForgotten && !changesForgotten) {
             return;
         }
@@ -57,7 +57,7 @@ final class LastWriteTracker {
      * Records whether a request that has run, or may have run, contains writes that set {@code last_insert_rowid()} or
      * {@code changes()}.
      */
-    void ran(Request request) {
+    void recordSent(Request request) {
         for (SqlText text : SqlText.split(request.sql())) {
             inserted |= text.inserts();
             changed |= text.changesRows();
@@ -68,7 +68,7 @@ final class LastWriteTracker {
      * Records that a request succeeded. Its writes give {@code last_insert_rowid()} and {@code changes()} new values,
      * so the session may read them again.
      */
-    void done(Request request, Results results) {
+    void recordSucceeded(Request request, Results results) {
         rowidForgotten = rowidForgotten && !results.haveInserted(request.sql());
         changesForgotten =
                 changesForgotten && SqlText.split(request.sql()).stream().noneMatch(SqlText::changesRows);

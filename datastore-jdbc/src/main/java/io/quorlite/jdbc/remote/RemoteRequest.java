@@ -9,7 +9,7 @@ package io.quorlite.jdbc.remote;
  * @param waitMillis how long the server may wait before it must reply
  * @param create whether to create the database if it does not exist
  * @param database the database name in a session's first call; otherwise empty
- * @param have the number of response bytes that the client has already received
+ * @param receivedBytes the number of response bytes that the client has already received
  * @param call the reader of the call's body, for {@link Kind#CALL}
  */
 record RemoteRequest(
@@ -19,7 +19,7 @@ record RemoteRequest(
         int waitMillis,
         boolean create,
         String database,
-        int have,
+        int receivedBytes,
         MessageReader call) {
     private static final int FORMAT = 1;
     private static final int CREATE = 1;
@@ -55,8 +55,8 @@ record RemoteRequest(
         return out.raw(call, 0, call.length).toBytes();
     }
 
-    static byte[] more(long session, long number, int waitMillis, int have) {
-        return head(Kind.MORE, session, number).number(waitMillis).number(have).toBytes();
+    static byte[] more(long session, long number, int waitMillis, int receivedBytes) {
+        return head(Kind.MORE, session, number).number(waitMillis).number(receivedBytes).toBytes();
     }
 
     static byte[] cancel(long session, long number) {
@@ -91,7 +91,7 @@ record RemoteRequest(
         boolean first = known == Kind.CALL && number == 1;
         boolean create = first && (in.number() & CREATE) != 0;
         String database = first ? in.text() : "";
-        int have = known == Kind.MORE ? in.integer() : 0;
-        return new RemoteRequest(known, session, number, waitMillis, create, database, have, in);
+        int receivedBytes = known == Kind.MORE ? in.integer() : 0;
+        return new RemoteRequest(known, session, number, waitMillis, create, database, receivedBytes, in);
     }
 }

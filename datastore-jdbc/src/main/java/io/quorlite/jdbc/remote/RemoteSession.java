@@ -47,7 +47,7 @@ public final class RemoteSession implements Session {
     private final String database;
     private final boolean create;
     private final List<Long> discarded = new ArrayList<>();
-    private final LastWriteTracker memory = new LastWriteTracker();
+    private final LastWriteTracker lastWrite = new LastWriteTracker();
     private volatile long id = newId();
     private long calls;
     /**
@@ -99,30 +99,30 @@ public final class RemoteSession implements Session {
      * Runs one operation on the server, and returns its decoded result.
      *
      * @param timeoutMillis how long to wait for the response; 0 for no limit
-     * @param given decodes the result from a successful response
+     * @param decoder decodes the result from a successful response
      */
-    private <T> T call(Step step, int timeoutMillis, Function<MessageReader, T> given) throws SessionException {
+    private <T> T call(Step step, int timeoutMillis, Function<MessageReader, T> decoder) throws SessionException {
         if (closed) {
             throw new SessionException(Condition.CLOSED, "the session is closed");
         }
-        int patience = networkTimeoutMillis(step);
-        boolean impatient = patience != 0 && (timeoutMillis == 0 || patience < timeoutMillis);
+        int networkLimitMillis = networkTimeoutMillis(step);
+        boolean networkTimeoutApplies = networkLimitMillis != 0 && (timeoutMillis == 0 || networkLimitMillis < timeoutMillis);
         long sinceNanos = System.nanoTime();
         try {
-            MessageReader answer = answer(step, impatient ? patience : timeoutMillis);
+            MessageReader response = exchange(step, networkTimeoutApplies ? networkLimitMillis : timeoutMillis);
             remember(step);
             pendingBegin = null;
             discarded.clear();
-            int flags = answer.octet();
+            int flags = response.octet();
             inTransaction = (flags & SessionResponse.IN_TRANSACTION) != 0;
             changed &= inTransaction;
             begunExplicitly &= inTransaction;
             if ((flags & SessionResponse.FAILED) != 0) {
-                throw SessionResponse.failure(answer);
+                throw SessionResponse.failure(response);
             }
-            return given.apply(answer);
+            return decoder.apply(response);
         } catch (SqlTransportException e) {
-            boolean late = impatient && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(patience);
+            boolean late = networkTimeoutApplies && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(networkLimitMillis);
             throw late || transport.isClosed() ? closeAfter(step, e) : lost(step, e);
         } catch (MalformedMessageException e) {
             throw lost(
@@ -131,12 +131,12 @@ public final class RemoteSession implements Session {
     }
 
     private int networkTimeoutMillis(Step step) {
-        int patience = networkTimeoutMillis;
-        boolean endsByItself =
+        int networkLimitMillis = networkTimeoutMillis;
+        boolean hasStatementTimeout =
                 step instanceof Execute execute && execute.request().timeoutMillis() != 0;
-        return patience == 0 || !endsByItself
-                ? patience
-                : (int) Math.min((long) patience + TIMEOUT_GRACE_MILLIS, Integer.MAX_VALUE);
+        return networkLimitMillis == 0 || !hasStatementTimeout
+                ? networkLimitMillis
+                : (int) Math.min((long) networkLimitMillis + TIMEOUT_GRACE_MILLIS, Integer.MAX_VALUE);
     }
 
     private byte[] encoded(Step step) throws SessionException {
@@ -154,30 +154,30 @@ public final class RemoteSession implements Session {
         if (!hostMayHaveChanged) {
             return new SessionCall(discarded, pendingBegin, step);
         }
-        Step there = step instanceof Execute execute
+        Step adjustedStep = step instanceof Execute execute
                 ? new Execute(
                         execute.request().in(execute.request().transaction().elsewhere()))
                 : step;
-        return new SessionCall(discarded, pendingBegin == null ? null : pendingBegin.elsewhere(), there);
+        return new SessionCall(discarded, pendingBegin == null ? null : pendingBegin.elsewhere(), adjustedStep);
     }
 
-    private MessageReader answer(Step step, int timeoutMillis) throws SqlTransportException, SessionException {
+    private MessageReader exchange(Step step, int timeoutMillis) throws SqlTransportException, SessionException {
         while (true) {
             byte[] call = encoded(step);
             if (step instanceof Execute execute) {
-                memory.require(execute.request());
+                lastWrite.checkAvailable(execute.request());
             }
             long number = ++calls;
             running = new Running(id, number);
-            byte[] answer;
+            byte[] response;
             try {
-                answer = new Exchange(transport, id, number, timeoutMillis)
+                response = new Exchange(transport, id, number, timeoutMillis)
                         .run(RemoteRequest.call(id, number, transport.waitMillis(), create, database, call));
             } finally {
                 running = null;
             }
-            if (answer != null) {
-                return new MessageReader(answer);
+            if (response != null) {
+                return new MessageReader(response);
             }
             // The server does not know the session: it has dropped the session, or is a different member. The call had
             // no effect.
@@ -203,18 +203,18 @@ public final class RemoteSession implements Session {
         calls = 0;
         cursorOffset = lastCursor;
         discarded.clear();
-        memory.forget();
+        lastWrite.sessionReopened();
     }
 
-    private Result numbered(Result result) {
+    private Result withClientCursorId(Result result) {
         Rows rows = result.rows();
         return rows == null
                 ? result
                 : new Result(
-                        new Rows(rows.columns(), numbered(rows.first())), result.changes(), result.insertedRowid());
+                        new Rows(rows.columns(), withClientCursorId(rows.first())), result.changes(), result.insertedRowid());
     }
 
-    private Page numbered(Page page) {
+    private Page withClientCursorId(Page page) {
         if (page.last()) {
             return page;
         }
@@ -228,19 +228,19 @@ public final class RemoteSession implements Session {
      * opened before the session was reopened. The sign is preserved, because a follower uses negative ids for the
      * cursors that it has open on the leader.
      */
-    private long atHost(long cursor) {
+    private long serverCursorId(long cursor) {
         return Math.abs(cursor) <= cursorOffset ? Page.END : cursor - Long.signum(cursor) * cursorOffset;
     }
 
     private void remember(Step step) {
         if (step instanceof Execute execute) {
-            memory.ran(execute.request());
+            lastWrite.recordSent(execute.request());
         }
     }
 
     private SessionException lost(Step step, SqlTransportException failure) {
         boolean open = inTransaction;
-        boolean mayLast = failure.mayHaveArrived()
+        boolean mayHaveCommitted = failure.mayHaveArrived()
                 && (step instanceof Commit && changed
                         || step instanceof Execute execute
                                 && RequestEffects.mayCommit(execute.request(), open, begunExplicitly));
@@ -249,7 +249,7 @@ public final class RemoteSession implements Session {
         remember(step);
         reopen();
         clearTransaction();
-        if (mayLast) {
+        if (mayHaveCommitted) {
             return new SessionException(
                     Condition.OUTCOME_UNKNOWN,
                     failure.getMessage()
@@ -295,8 +295,8 @@ public final class RemoteSession implements Session {
         Transaction first = pendingBegin != null ? pendingBegin : inTransaction ? null : request.transaction();
         Results results = call(new Execute(request), 0, SessionResponse::results);
         hostMayHaveChanged = hostMayHaveChanged && (first == null || !RequestEffects.provesUpToDate(request, first));
-        memory.done(request, results);
-        return new Results(results.all().stream().map(this::numbered).toList());
+        lastWrite.recordSucceeded(request, results);
+        return new Results(results.all().stream().map(this::withClientCursorId).toList());
     }
 
     @Override
@@ -306,11 +306,11 @@ public final class RemoteSession implements Session {
 
     @Override
     public Page fetch(long cursor, int rows) throws SessionException {
-        long hosted = atHost(cursor);
+        long hosted = serverCursorId(cursor);
         if (hosted == Page.END) {
             throw cursorEnded();
         }
-        return numbered(call(new Fetch(hosted, rows), 0, SessionResponse::page));
+        return withClientCursorId(call(new Fetch(hosted, rows), 0, SessionResponse::page));
     }
 
     /**
@@ -319,7 +319,7 @@ public final class RemoteSession implements Session {
      */
     @Override
     public void discard(long cursor) {
-        long hosted = atHost(cursor);
+        long hosted = serverCursorId(cursor);
         if (!closed && hosted != Page.END) {
             discarded.add(hosted);
             var unused = transport.send(RemoteRequest.discard(id, hosted));
@@ -374,7 +374,7 @@ public final class RemoteSession implements Session {
     @Override
     public boolean answers(int timeoutMillis) {
         try {
-            return call(new Probe(timeoutMillis), timeoutMillis, answer -> answer.octet() != 0);
+            return call(new Probe(timeoutMillis), timeoutMillis, response -> response.octet() != 0);
         } catch (SessionException e) {
             return false;
         }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param length the size in bytes of the complete response
  * @param part a chunk of the response, starting at the requested offset; empty unless the kind is {@code ANSWER}
- * @param refusal the reason for a {@code REFUSED} reply; otherwise null
+ * @param rejection the reason for a {@code REFUSED} reply; otherwise null
  */
-record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refusal) {
+record Reply(Kind kind, int length, byte[] part, @Nullable SessionException rejection) {
     /**
      * The maximum number of response bytes in one reply. A larger response is sent in chunks, so that it does not block
      * other messages on the connection.
@@ -44,19 +44,19 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException refu
         return new byte[] {(byte) kind.ordinal()};
     }
 
-    static byte[] refused(SessionException why) {
+    static byte[] refused(SessionException reason) {
         MessageWriter out = new MessageWriter(Integer.MAX_VALUE - Long.BYTES).octet(Kind.REFUSED.ordinal());
-        SessionResponse.write(out, why);
+        SessionResponse.write(out, reason);
         return out.toBytes();
     }
 
     /** Encodes a reply with the chunk of a response that starts at offset {@code have}. */
-    static byte[] answer(byte[] answer, int have) {
-        int from = Math.min(have, answer.length);
+    static byte[] answer(byte[] response, int offset) {
+        int from = Math.min(offset, response.length);
         return new MessageWriter(PART_BYTES + RemoteRequest.HEADER_BYTES)
                 .octet(Kind.ANSWER.ordinal())
-                .number(answer.length)
-                .raw(answer, from, Math.min(PART_BYTES, answer.length - from))
+                .number(response.length)
+                .raw(response, from, Math.min(PART_BYTES, response.length - from))
                 .toBytes();
     }
 

@@ -47,7 +47,7 @@ final class RequestEffects {
         boolean open = inTransaction;
         boolean outlivesSavepoints = begun;
         // Check a batch twice: its second execution starts in the transaction state that the first leaves.
-        for (int round = 0; round < Math.min(2, request.parameters().size()); round++) {
+        for (int pass = 0; pass < Math.min(2, request.parameters().size()); pass++) {
             for (SqlText text : texts) {
                 switch (text.verb()) {
                     case "BEGIN" -> {

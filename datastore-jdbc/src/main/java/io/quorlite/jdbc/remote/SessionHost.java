@@ -106,7 +106,7 @@ public final class SessionHost implements AutoCloseable {
         return nanoClock.getAsLong();
     }
 
-    void opening() throws SessionException {
+    void reserveSession() throws SessionException {
         if (sessions.incrementAndGet() > limits.sessionsMax()) {
             sessions.decrementAndGet();
             throw new SessionException(
@@ -116,11 +116,11 @@ public final class SessionHost implements AutoCloseable {
         }
     }
 
-    void closed() {
+    void releaseSession() {
         sessions.decrementAndGet();
     }
 
-    void hold(long more) {
+    void addHeldBytes(long more) {
         bytes.addAndGet(more);
     }
 

@@ -36,7 +36,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     public static DatabaseUrl parse(String url, Map<String, String> more) {
         boolean embedded = url.startsWith(EMBEDDED);
         if (!embedded && !url.startsWith(REMOTE)) {
-            throw wrong();
+            throw invalidUrl();
         }
         int query = url.indexOf('?');
         String path = url.substring((embedded ? EMBEDDED : REMOTE).length(), query < 0 ? url.length() : query);
@@ -46,7 +46,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
         }
         int slash = path.indexOf('/');
         if (slash <= 0 || slash == path.length() - 1 || path.indexOf('/', slash + 1) > 0) {
-            throw wrong();
+            throw invalidUrl();
         }
         Map<String, String> options = new LinkedHashMap<>();
         if (query >= 0) {
@@ -76,7 +76,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
         return (embedded ? EMBEDDED : REMOTE) + String.join(",", nodes) + "/" + database;
     }
 
-    private static IllegalArgumentException wrong() {
+    private static IllegalArgumentException invalidUrl() {
         return new IllegalArgumentException(
                 "invalid JDBC URL; use " + EMBEDDED + "NODE/DATABASE or " + REMOTE + "HOST:PORT/DATABASE");
     }

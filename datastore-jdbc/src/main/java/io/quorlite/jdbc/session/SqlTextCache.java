@@ -16,9 +16,9 @@ final class SqlTextCache {
 
     private static final int LENGTH_MAX = 2 << 10;
 
-    private record Known(String text, List<SqlText> statements) {}
+    private record Entry(String text, List<SqlText> statements) {}
 
-    private final AtomicReferenceArray<@Nullable Known> known = new AtomicReferenceArray<>(COUNT);
+    private final AtomicReferenceArray<@Nullable Entry> slots = new AtomicReferenceArray<>(COUNT);
     private final Function<String, List<SqlText>> splitting;
 
     SqlTextCache(Function<String, List<SqlText>> splitting) {
@@ -31,12 +31,12 @@ final class SqlTextCache {
             return splitting.apply(text);
         }
         int hash = text.hashCode();
-        int place = (hash ^ hash >>> 16) & COUNT - 1;
-        Known there = known.get(place);
-        if (there == null || !there.text.equals(text)) {
-            there = new Known(text, splitting.apply(text));
-            known.set(place, there);
+        int slot = (hash ^ hash >>> 16) & COUNT - 1;
+        Entry cached = slots.get(slot);
+        if (cached == null || !cached.text.equals(text)) {
+            cached = new Entry(text, splitting.apply(text));
+            slots.set(slot, cached);
         }
-        return there.statements;
+        return cached.statements;
     }
 }

@@ -61,14 +61,14 @@ public final class DateTimes {
             return null;
         }
         if (value instanceof Double day) {
-            GregorianCalendar there = new GregorianCalendar(UTC);
-            there.setTimeInMillis(Math.round((day - JULIAN_DAY_OF_1970) * MILLIS_OF_A_DAY));
-            GregorianCalendar here = new GregorianCalendar(zone);
-            here.clear();
+            GregorianCalendar utc = new GregorianCalendar(UTC);
+            utc.setTimeInMillis(Math.round((day - JULIAN_DAY_OF_1970) * MILLIS_OF_A_DAY));
+            GregorianCalendar inZone = new GregorianCalendar(zone);
+            inZone.clear();
             for (int field : FIELDS) {
-                here.set(field, there.get(field));
+                inZone.set(field, utc.get(field));
             }
-            return new Timestamp(here.getTimeInMillis());
+            return new Timestamp(inZone.getTimeInMillis());
         }
         if (!(value instanceof String text)) {
             return new Timestamp(Storage.toLong(value));
@@ -78,14 +78,14 @@ public final class DateTimes {
             return Timestamp.from(moment.toInstant());
         }
         LocalDateTime local = local(parsed);
-        GregorianCalendar here = new GregorianCalendar(zone);
-        here.clear();
-        here.set(Calendar.ERA, local.getYear() > 0 ? GregorianCalendar.AD : GregorianCalendar.BC);
-        here.set(local.get(ChronoField.YEAR_OF_ERA), local.getMonthValue() - 1, local.getDayOfMonth());
-        here.set(Calendar.HOUR_OF_DAY, local.getHour());
-        here.set(Calendar.MINUTE, local.getMinute());
-        here.set(Calendar.SECOND, local.getSecond());
-        Timestamp moment = new Timestamp(here.getTimeInMillis());
+        GregorianCalendar inZone = new GregorianCalendar(zone);
+        inZone.clear();
+        inZone.set(Calendar.ERA, local.getYear() > 0 ? GregorianCalendar.AD : GregorianCalendar.BC);
+        inZone.set(local.get(ChronoField.YEAR_OF_ERA), local.getMonthValue() - 1, local.getDayOfMonth());
+        inZone.set(Calendar.HOUR_OF_DAY, local.getHour());
+        inZone.set(Calendar.MINUTE, local.getMinute());
+        inZone.set(Calendar.SECOND, local.getSecond());
+        Timestamp moment = new Timestamp(inZone.getTimeInMillis());
         moment.setNanos(local.getNano());
         return moment;
     }

@@ -143,17 +143,17 @@ public final class Storage {
         int end = digits(text, whole);
         int count = end - whole;
         if (end < text.length() && text.charAt(end) == '.') {
-            int behind = digits(text, end + 1);
-            count += behind - end - 1;
-            end = behind;
+            int afterDigits = digits(text, end + 1);
+            count += afterDigits - end - 1;
+            end = afterDigits;
         }
         if (count == 0) {
             return 0;
         }
         if (end < text.length() && (text.charAt(end) | ' ') == 'e') {
             int exponent = sign(text, end + 1);
-            int behind = digits(text, exponent);
-            end = behind > exponent ? behind : end;
+            int afterDigits = digits(text, exponent);
+            end = afterDigits > exponent ? afterDigits : end;
         }
         return Double.parseDouble(text.substring(start, end));
     }

@@ -131,9 +131,9 @@ class MessagesTest {
                 new HostLimits(1_000, 1 << 20, Duration.ofMinutes(1)))) {
             HostedClient client = host.connect();
             Reply reply = Reply.decode(client.handle(new byte[] {9, 9}).join());
-            assertThat(Objects.requireNonNull(reply.refusal()).is(Condition.REFUSED))
+            assertThat(Objects.requireNonNull(reply.rejection()).is(Condition.REFUSED))
                     .isTrue();
-            assertThat(reply.refusal()).hasMessageContaining("older");
+            assertThat(reply.rejection()).hasMessageContaining("older");
             long seed = Seeds.first();
             Random random = new Random(seed);
             byte[] sound = RemoteRequest.call(

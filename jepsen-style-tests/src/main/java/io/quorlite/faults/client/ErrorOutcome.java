@@ -35,10 +35,10 @@ record ErrorOutcome(CallOutcome outcome, Failure failure) {
 
     static ErrorOutcome of(StoreRequest request, StatusRuntimeException error) {
         String text = error.getStatus().getDescription();
-        Failure.Kind refusal = text == null ? null : DEFINITE_FAILURES.get(text);
+        Failure.Kind definiteKind = text == null ? null : DEFINITE_FAILURES.get(text);
         String message = error.getStatus().getCode() + (text == null ? "" : ": " + text);
-        if (refusal != null) {
-            return new ErrorOutcome(CallOutcome.FAIL, new Failure(refusal, message));
+        if (definiteKind != null) {
+            return new ErrorOutcome(CallOutcome.FAIL, new Failure(definiteKind, message));
         } else if (neverSent(error)) {
             return new ErrorOutcome(CallOutcome.FAIL, new Failure(Failure.Kind.REFUSED, "no connection: " + message));
         }

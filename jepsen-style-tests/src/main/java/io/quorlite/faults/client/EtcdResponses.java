@@ -16,30 +16,30 @@ import org.jspecify.annotations.Nullable;
 final class EtcdResponses {
     private EtcdResponses() {}
 
-    static Response.RangeResult range(RangeResponse answer) {
+    static Response.RangeResult range(RangeResponse response) {
         return new Response.RangeResult(
-                answer.getHeader().getRevision(),
-                answer.getKvsList().stream().map(EtcdResponses::keyValue).toList(),
-                answer.getCount(),
-                answer.getMore());
+                response.getHeader().getRevision(),
+                response.getKvsList().stream().map(EtcdResponses::keyValue).toList(),
+                response.getCount(),
+                response.getMore());
     }
 
-    static Response.PutResult put(PutResponse answer) {
+    static Response.PutResult put(PutResponse response) {
         return new Response.PutResult(
-                answer.getHeader().getRevision(), answer.hasPrevKv() ? keyValue(answer.getPrevKv()) : null);
+                response.getHeader().getRevision(), response.hasPrevKv() ? keyValue(response.getPrevKv()) : null);
     }
 
-    static Response.DeleteResult delete(DeleteRangeResponse answer) {
+    static Response.DeleteResult delete(DeleteRangeResponse response) {
         return new Response.DeleteResult(
-                answer.getHeader().getRevision(),
-                answer.getDeleted(),
-                answer.getPrevKvsList().stream().map(EtcdResponses::keyValue).toList());
+                response.getHeader().getRevision(),
+                response.getDeleted(),
+                response.getPrevKvsList().stream().map(EtcdResponses::keyValue).toList());
     }
 
-    static Response.TxnResult txn(TxnResponse answer) {
+    static Response.TxnResult txn(TxnResponse response) {
         List<Response> parts =
-                answer.getResponsesList().stream().map(EtcdResponses::part).toList();
-        return new Response.TxnResult(answer.getHeader().getRevision(), answer.getSucceeded(), parts);
+                response.getResponsesList().stream().map(EtcdResponses::part).toList();
+        return new Response.TxnResult(response.getHeader().getRevision(), response.getSucceeded(), parts);
     }
 
     static RecordedEvent event(Event event) {

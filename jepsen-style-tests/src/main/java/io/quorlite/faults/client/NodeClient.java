@@ -95,15 +95,15 @@ public final class NodeClient implements AutoCloseable {
                     .getHeader()
                     .getRevision());
         } else if (request instanceof StoreRequest.HashKv hash) {
-            HashKVResponse answer = maintenance(millis)
+            HashKVResponse response = maintenance(millis)
                     .hashKV(HashKVRequest.newBuilder()
                             .setRevision(hash.revision())
                             .build());
             return new Response.HashResult(
-                    answer.getHeader().getRevision(),
-                    answer.getHashRevision(),
-                    answer.getCompactRevision(),
-                    Integer.toUnsignedLong(answer.getHash()));
+                    response.getHeader().getRevision(),
+                    response.getHashRevision(),
+                    response.getCompactRevision(),
+                    Integer.toUnsignedLong(response.getHash()));
         }
         return lease(request, millis);
     }
@@ -114,30 +114,30 @@ public final class NodeClient implements AutoCloseable {
 
     /** Returns a stub for watch streams. */
     WatchGrpc.WatchStub watches() {
-        return WatchGrpc.newStub(connecting());
+        return WatchGrpc.newStub(readyChannel());
     }
 
     private Response lease(StoreRequest request, long millis) {
         LeaseGrpc.LeaseBlockingStub lease =
-                LeaseGrpc.newBlockingStub(connecting()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+                LeaseGrpc.newBlockingStub(readyChannel()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
         if (request instanceof StoreRequest.LeaseGrant grant) {
-            LeaseGrantResponse answer = lease.leaseGrant(LeaseGrantRequest.newBuilder()
+            LeaseGrantResponse response = lease.leaseGrant(LeaseGrantRequest.newBuilder()
                     .setID(grant.id())
                     .setTTL(grant.ttlSeconds())
                     .build());
-            return new Response.LeaseResult(answer.getHeader().getRevision(), answer.getID(), answer.getTTL());
+            return new Response.LeaseResult(response.getHeader().getRevision(), response.getID(), response.getTTL());
         } else if (request instanceof StoreRequest.LeaseRevoke revoke) {
             long revision = lease.leaseRevoke(
                             LeaseRevokeRequest.newBuilder().setID(revoke.id()).build())
                     .getHeader()
                     .getRevision();
             return new Response.LeaseResult(revision, revoke.id(), 0);
-        } else if (request instanceof StoreRequest.LeaseTimeToLive question) {
-            LeaseTimeToLiveResponse answer = lease.leaseTimeToLive(
-                    LeaseTimeToLiveRequest.newBuilder().setID(question.id()).build());
+        } else if (request instanceof StoreRequest.LeaseTimeToLive query) {
+            LeaseTimeToLiveResponse response = lease.leaseTimeToLive(
+                    LeaseTimeToLiveRequest.newBuilder().setID(query.id()).build());
             // A TTL of 0 means that less than a second remains; a missing lease has the TTL -1.
-            long left = answer.getTTL() == 0 ? 1 : answer.getTTL();
-            return new Response.LeaseResult(answer.getHeader().getRevision(), answer.getID(), left);
+            long left = response.getTTL() == 0 ? 1 : response.getTTL();
+            return new Response.LeaseResult(response.getHeader().getRevision(), response.getID(), left);
         } else if (request instanceof StoreRequest.LeaseKeepAlive keepAlive) {
             return keepAlive(keepAlive, millis);
         }
@@ -145,14 +145,14 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private Response keepAlive(StoreRequest.LeaseKeepAlive request, long millis) {
-        CompletableFuture<LeaseKeepAliveResponse> answer = new CompletableFuture<>();
-        StreamObserver<LeaseKeepAliveRequest> stream = LeaseGrpc.newStub(connecting())
+        CompletableFuture<LeaseKeepAliveResponse> response = new CompletableFuture<>();
+        StreamObserver<LeaseKeepAliveRequest> stream = LeaseGrpc.newStub(readyChannel())
                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                .leaseKeepAlive(new First<>(answer));
+                .leaseKeepAlive(new First<>(response));
         stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(request.id()).build());
         stream.onCompleted();
         try {
-            LeaseKeepAliveResponse first = answer.get();
+            LeaseKeepAliveResponse first = response.get();
             return new Response.LeaseResult(first.getHeader().getRevision(), first.getID(), first.getTTL());
         } catch (ExecutionException e) {
             throw e.getCause() instanceof StatusRuntimeException status
@@ -165,15 +165,15 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private KVGrpc.KVBlockingStub kv(long millis) {
-        return KVGrpc.newBlockingStub(connecting()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+        return KVGrpc.newBlockingStub(readyChannel()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
     }
 
     private MaintenanceGrpc.MaintenanceBlockingStub maintenance(long millis) {
-        return MaintenanceGrpc.newBlockingStub(connecting()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+        return MaintenanceGrpc.newBlockingStub(readyChannel()).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the channel, and skips any reconnect backoff so that a restarted node is reached immediately. */
-    private synchronized ManagedChannel connecting() {
+    private synchronized ManagedChannel readyChannel() {
         ManagedChannel open = channel == null ? open() : channel;
         channel = open;
         if (open.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

@@ -114,7 +114,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         }
         List<RecordedEvent> events =
                 message.getEventsList().stream().map(EtcdResponses::event).toList();
-        history.heard(id, revision, events, message.getFragment());
+        history.watchMessage(id, revision, events, message.getFragment());
         if (!message.getFragment()) {
             reportedRevision =
                     Math.max(reportedRevision, events.get(events.size() - 1).revision());
@@ -125,7 +125,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         if (ended) {
             return;
         }
-        history.heard(id, kind, revision, 0);
+        history.watchMessage(id, kind, revision, 0);
         created = true;
         if (kind == Kind.PROGRESS) {
             reportedRevision = Math.max(reportedRevision, revision);
@@ -146,7 +146,7 @@ public final class RecordedWatch implements StreamObserver<WatchResponse> {
         if (!ended) {
             ended = true;
             compactedTo = compactRevision;
-            history.heard(id, kind, revision, compactRevision);
+            history.watchMessage(id, kind, revision, compactRevision);
         }
     }
 }

@@ -152,7 +152,7 @@ public final class Worker implements AutoCloseable {
             history.ok(process, response);
             return new Result(CallOutcome.OK, response, null);
         } catch (StatusRuntimeException e) {
-            return ended(ErrorOutcome.of(request, e));
+            return recordError(ErrorOutcome.of(request, e));
         }
     }
 
@@ -196,7 +196,7 @@ public final class Worker implements AutoCloseable {
      * Ends the current workload operation with the outcome of {@code call}, an unsuccessful etcd call: failed or
      * unknown.
      */
-    public void endLike(Result call) {
+    public void completeFrom(Result call) {
         String why = call.failure() == null ? "" : call.failure().message();
         if (call.isInfo()) {
             markUnknown(why);
@@ -210,19 +210,19 @@ public final class Worker implements AutoCloseable {
         sql.close();
     }
 
-    private Result ended(ErrorOutcome ending) {
-        boolean unknown = ending.outcome() == CallOutcome.INFO;
+    private Result recordError(ErrorOutcome error) {
+        boolean unknown = error.outcome() == CallOutcome.INFO;
         if (unknown) {
-            history.unknown(process, ending.failure());
+            history.unknown(process, error.failure());
             process = history.newProcess();
         } else {
-            history.failed(process, ending.failure());
+            history.failed(process, error.failure());
         }
         if (unknown
-                || ending.failure().kind() == Failure.Kind.NO_ANSWER
-                || ending.failure().kind() == Failure.Kind.REFUSED) {
+                || error.failure().kind() == Failure.Kind.NO_ANSWER
+                || error.failure().kind() == Failure.Kind.REFUSED) {
             node = random.nextInt(cluster.size());
         }
-        return new Result(ending.outcome(), null, ending.failure());
+        return new Result(error.outcome(), null, error.failure());
     }
 }

@@ -72,21 +72,21 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private final Plan plan;
     private final @Nullable PeerNetwork network;
     private final @Nullable MembershipCommands joining;
-    private final Path home;
+    private final Path dataParent;
     private final Path wallClocks;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<NodeClient> clients = new ArrayList<>();
     private final List<@Nullable LoopDisk> disks = new ArrayList<>();
     private final List<WallClock> clocks = new ArrayList<>();
-    private final RateLimiter turns;
+    private final RateLimiter rateLimiter;
     private final Thread shutdownHook = new Thread(this::stopAll, "stop-cluster");
 
     public FaultCluster(Plan plan) throws IOException, InterruptedException {
         this.plan = plan;
-        this.turns = new RateLimiter(plan.rate());
+        this.rateLimiter = new RateLimiter(plan.rate());
         wallClocks = plan.clocks() ? WallClock.compile(plan.folder()) : plan.folder();
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        home = plan.usesSockets() ? temporaryHome() : plan.folder().resolve("data");
+        dataParent = plan.usesSockets() ? temporaryHome() : plan.folder().resolve("data");
         if (plan.joining()) {
             network = null;
             String addresses = MembershipCommands.randomNetwork();
@@ -129,7 +129,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
         nodes.add(node);
         LoopDisk disk = plan.disks() ? disk(i) : null;
         disks.add(disk);
-        node.keepDataIn(disk == null ? home : disk.path());
+        node.keepDataIn(disk == null ? dataParent : disk.path());
         if (i < plan.javaOptions().size()) {
             node.setEnvironment("NODE_AGENT_JAVA_OPTIONS", plan.javaOptions().get(i));
         }
@@ -188,7 +188,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
 
     @Override
     public void awaitPermit() throws InterruptedException {
-        turns.await();
+        rateLimiter.await();
     }
 
     public NodeProcess node(int node) {
@@ -221,9 +221,9 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     }
 
     /** Runs a {@code node-agent} command against the admin socket of a node. The command fails if that node is down. */
-    public CommandResult command(int node, List<String> words) throws InterruptedException {
+    public CommandResult command(int node, List<String> arguments) throws InterruptedException {
         Path directory = nodes.get(node).dataDirectory();
-        List<String> all = new ArrayList<>(words);
+        List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of(
                 "--data-dir",
                 directory.toString(),
@@ -246,11 +246,11 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     }
 
     /** Returns the node's own file system. The cluster's {@link Plan} must have {@code disks} set. */
-    public LoopDisk disk(int node, String forWhat) {
+    public LoopDisk disk(int node, String purpose) {
         LoopDisk disk = disks.get(node);
         if (disk == null) {
             throw new IllegalStateException(
-                    "cannot simulate " + forWhat + ": the nodes do not have their own file systems");
+                    "cannot simulate " + purpose + ": the nodes do not have their own file systems");
         }
         return disk;
     }
@@ -364,7 +364,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private LoopDisk disk(int node) throws IOException, InterruptedException {
         return new LoopDisk(
                 plan.folder().resolve(name(node) + ".img"),
-                (plan.usesSockets() ? home : plan.folder()).resolve("disk-" + name(node)),
+                (plan.usesSockets() ? dataParent : plan.folder()).resolve("disk-" + name(node)),
                 plan.joining() ? JOINING_DISK_BYTES : DISK_BYTES);
     }
 

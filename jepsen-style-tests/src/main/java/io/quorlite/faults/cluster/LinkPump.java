@@ -65,11 +65,11 @@ final class LinkPump {
             Chunk chunk = chunks.take();
             while (chunk.bytes().length > 0) {
                 TimeUnit.NANOSECONDS.sleep(chunk.dueNanos() - System.nanoTime());
-                rules.awaitPassage(from, to);
+                rules.awaitUnblocked(from, to);
                 sink.getOutputStream().write(chunk.bytes());
                 chunk = chunks.take();
             }
-            rules.awaitPassage(from, to);
+            rules.awaitUnblocked(from, to);
         } catch (IOException e) {
             // the receiver has disconnected; close the sender too
         } catch (InterruptedException e) {

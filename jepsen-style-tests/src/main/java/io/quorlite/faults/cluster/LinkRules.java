@@ -7,17 +7,17 @@ import java.util.Arrays;
  * Thread-safe.
  */
 public final class LinkRules {
-    private final boolean[][] held;
+    private final boolean[][] blocked;
     private final long[][] delayMillis;
 
     LinkRules(int members) {
-        held = new boolean[members][members];
+        blocked = new boolean[members][members];
         delayMillis = new long[members][members];
     }
 
     /** Blocks the link from {@code from} to {@code to}. Its data is buffered until {@link #heal}. */
-    public synchronized void hold(int from, int to) {
-        held[from][to] = true;
+    public synchronized void block(int from, int to) {
+        blocked[from][to] = true;
     }
 
     /** Delays all data from {@code from} to {@code to} by {@code millis}. */
@@ -27,8 +27,8 @@ public final class LinkRules {
 
     /** Removes all blocks and delays. Buffered data is delivered. */
     public synchronized void heal() {
-        for (int from = 0; from < held.length; from++) {
-            Arrays.fill(held[from], false);
+        for (int from = 0; from < blocked.length; from++) {
+            Arrays.fill(blocked[from], false);
             Arrays.fill(delayMillis[from], 0);
         }
         notifyAll();
@@ -39,8 +39,8 @@ public final class LinkRules {
     }
 
     /** Waits until the link from {@code from} to {@code to} is not blocked. */
-    synchronized void awaitPassage(int from, int to) throws InterruptedException {
-        while (held[from][to]) {
+    synchronized void awaitUnblocked(int from, int to) throws InterruptedException {
+        while (blocked[from][to]) {
             wait();
         }
     }

@@ -67,7 +67,7 @@ public final class MembershipCommands {
 
     /** Creates the cluster and leaves its nodes running. */
     void bootstrap() throws IOException, InterruptedException {
-        within(0, JOIN_LIMIT, () -> {
+        retryUntilJoined(0, JOIN_LIMIT, () -> {
             empty(nodes.get(0).dataDirectory());
             require(run("init", "--name", name(0), "--advertise", address(network, 0), "--data-dir", directory(0)));
         });
@@ -82,8 +82,8 @@ public final class MembershipCommands {
      */
     public boolean remove(int node) throws IOException, InterruptedException {
         for (int other = 0; other < nodes.size(); other++) {
-            boolean asks = other != node && joined[other] && nodes.get(other).isAlive();
-            if (asks && removedBy(other, node)) {
+            boolean usable = other != node && joined[other] && nodes.get(other).isAlive();
+            if (usable && removedBy(other, node)) {
                 joined[node] = false;
                 nodes.get(node).kill(); // it would exit on its own, but its data is no longer needed
                 return true;
@@ -115,9 +115,9 @@ public final class MembershipCommands {
     public boolean runFor(String command, int node, String... options) throws IOException, InterruptedException {
         for (int other = 0; other < nodes.size(); other++) {
             if (joined[other] && nodes.get(other).isAlive()) {
-                List<String> words = new ArrayList<>(List.of(command, name(node), "--yes"));
-                words.addAll(List.of(options));
-                return onMember(other, words.toArray(String[]::new));
+                List<String> arguments = new ArrayList<>(List.of(command, name(node), "--yes"));
+                arguments.addAll(List.of(options));
+                return onMember(other, arguments.toArray(String[]::new));
             }
         }
         return false;
@@ -134,7 +134,7 @@ public final class MembershipCommands {
 
     /** Rejoins a removed node, retrying for {@code limit}. Makes at least one attempt. */
     void rejoin(int node, Duration limit) throws IOException, InterruptedException {
-        within(node, limit, () -> join(node, anyMemberBut(node)));
+        retryUntilJoined(node, limit, () -> join(node, anyMemberBut(node)));
     }
 
     private int anyMemberBut(int node) {
@@ -175,7 +175,7 @@ public final class MembershipCommands {
      * Retries an {@code init} or {@code join} until {@code limit}, then restarts the node as a child process of the
      * harness.
      */
-    private void within(int node, Duration limit, Attempt attempt) throws IOException, InterruptedException {
+    private void retryUntilJoined(int node, Duration limit, Attempt attempt) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (!joined[node]) {
             try {
@@ -201,18 +201,18 @@ public final class MembershipCommands {
         void run() throws IOException, InterruptedException;
     }
 
-    private boolean onMember(int member, String... words) throws IOException, InterruptedException {
-        return runOn(member, words).exitCode() == 0;
+    private boolean onMember(int member, String... arguments) throws IOException, InterruptedException {
+        return runOn(member, arguments).exitCode() == 0;
     }
 
-    private CommandResult runOn(int member, String... words) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of(words));
+    private CommandResult runOn(int member, String... arguments) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--data-dir", directory(member), "--timeout", "10s"));
         return run(all.toArray(String[]::new));
     }
 
-    private CommandResult run(String... words) throws IOException, InterruptedException {
-        return CommandResult.run(launcher, Files.createDirectories(logs.resolve("commands")), words);
+    private CommandResult run(String... arguments) throws IOException, InterruptedException {
+        return CommandResult.run(launcher, Files.createDirectories(logs.resolve("commands")), arguments);
     }
 
     private static void require(CommandResult done) {

@@ -44,10 +44,10 @@ public final class PeerNetwork implements AutoCloseable {
         this.targets = List.copyOf(targets);
         this.rules = new LinkRules(targets.size());
         for (int i = 0; i < targets.size(); i++) {
-            ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-            listeners.add(door);
+            ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            listeners.add(listener);
             int member = i;
-            start("peer-door-" + i, () -> acceptAll(door, member));
+            start("peer-door-" + i, () -> acceptAll(listener, member));
         }
     }
 
@@ -65,10 +65,10 @@ public final class PeerNetwork implements AutoCloseable {
         open.forEach(PeerNetwork::reset);
     }
 
-    private void acceptAll(ServerSocket door, int member) {
+    private void acceptAll(ServerSocket listener, int member) {
         while (!closed) {
             try {
-                Socket socket = door.accept();
+                Socket socket = listener.accept();
                 start("peer-link-to-" + member, () -> serve(socket, member));
             } catch (IOException e) {
                 return; // the server socket was closed
@@ -85,7 +85,7 @@ public final class PeerNetwork implements AutoCloseable {
             members.put(ByteBuffer.wrap(hello).getLong(TO_OFFSET), to);
             int from = awaitMember(ByteBuffer.wrap(hello).getLong(FROM_OFFSET));
             // Wait after accepting: a blocked link accepts connections but forwards nothing.
-            rules.awaitPassage(from, to);
+            rules.awaitUnblocked(from, to);
             Socket target = new Socket();
             open.add(target);
             target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targets.get(to)), 1000);
@@ -140,8 +140,8 @@ public final class PeerNetwork implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed = true;
-        for (ServerSocket door : listeners) {
-            door.close();
+        for (ServerSocket listener : listeners) {
+            listener.close();
         }
         rules.heal();
         resetAll();

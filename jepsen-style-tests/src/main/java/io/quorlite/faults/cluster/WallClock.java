@@ -68,11 +68,11 @@ public final class WallClock {
         ProcessBuilder date = new ProcessBuilder("date", "+%s").redirectErrorStream(true);
         date.environment().putAll(clock.environment());
         Process process = date.start();
-        String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         process.waitFor();
-        return told.matches("1[0-9][0-9]")
+        return output.matches("1[0-9][0-9]")
                 ? null
-                : "the LD_PRELOAD library does not shift the wall clock; date printed: " + told;
+                : "the LD_PRELOAD library does not shift the wall clock; date printed: " + output;
     }
 
     /** Returns the environment variables that make a process use this clock. */

@@ -146,14 +146,14 @@ public final class History {
                             line.failure()));
         }
 
-        private void check(boolean holds, HistoryLine line, String complaint) {
+        private void check(boolean holds, HistoryLine line, String problem) {
             if (!holds) {
-                throw malformed(line, complaint);
+                throw malformed(line, problem);
             }
         }
 
-        private MalformedHistoryException malformed(HistoryLine line, String complaint) {
-            return new MalformedHistoryException("line " + (index + 1) + ": " + complaint + ": " + line);
+        private MalformedHistoryException malformed(HistoryLine line, String problem) {
+            return new MalformedHistoryException("line " + (index + 1) + ": " + problem + ": " + line);
         }
 
         List<Operation> operations() {

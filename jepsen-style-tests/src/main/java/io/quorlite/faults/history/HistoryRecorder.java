@@ -94,7 +94,7 @@ public final class HistoryRecorder implements Closeable {
         write(now -> new HistoryLine.Completed(now, process, CallOutcome.INFO, null, failure));
     }
 
-    /** Records that a watch is about to be requested, and returns its id for {@link #heard}. */
+    /** Records that a watch is about to be requested, and returns its id for {@link #watchMessage}. */
     public synchronized int watchOpened(String node, WatchSpec spec) {
         int watch = watches++;
         write(now -> new HistoryLine.WatchOpened(now, watch, node, spec));
@@ -102,13 +102,13 @@ public final class HistoryRecorder implements Closeable {
     }
 
     /** Records a watch message with events. */
-    public void heard(int watch, long revision, List<RecordedEvent> events, boolean fragment) {
+    public void watchMessage(int watch, long revision, List<RecordedEvent> events, boolean fragment) {
         write(now -> new HistoryLine.WatchHeard(
                 now, watch, HistoryLine.WatchHeard.Kind.EVENTS, revision, 0, fragment, events));
     }
 
     /** Records a watch message without events. */
-    public void heard(int watch, HistoryLine.WatchHeard.Kind kind, long revision, long compactRevision) {
+    public void watchMessage(int watch, HistoryLine.WatchHeard.Kind kind, long revision, long compactRevision) {
         write(now -> new HistoryLine.WatchHeard(now, watch, kind, revision, compactRevision, false, List.of()));
     }
 

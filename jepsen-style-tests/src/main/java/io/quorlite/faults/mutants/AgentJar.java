@@ -22,7 +22,7 @@ public final class AgentJar {
         Attributes main = manifest.getMainAttributes();
         main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         main.putValue("Premain-Class", MutantAgent.class.getName());
-        main.put(Attributes.Name.CLASS_PATH, place(MutantAgent.class) + " " + place(ByteBuddy.class));
+        main.put(Attributes.Name.CLASS_PATH, codeLocation(MutantAgent.class) + " " + codeLocation(ByteBuddy.class));
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {
             jar.finish();
         }
@@ -37,7 +37,7 @@ public final class AgentJar {
         return "-javaagent:" + jar.toAbsolutePath() + "=" + mutant.name();
     }
 
-    private static String place(Class<?> known) throws IOException {
+    private static String codeLocation(Class<?> known) throws IOException {
         try {
             return known.getProtectionDomain()
                     .getCodeSource()

@@ -47,7 +47,7 @@ final class ApplyMutants {
                                 "unknown-told-as-failed",
                                 "a command of unknown outcome is reported as rejected",
                                 "watch",
-                                Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", ToldAsFailed.class))
+                                Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", ReportedAsFailed.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                         "mod-revision-ignored",
@@ -102,7 +102,7 @@ final class ApplyMutants {
         }
     }
 
-    static final class ToldAsFailed {
+    static final class ReportedAsFailed {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean refuse(@Advice.This Object entry) {
             ((ProposalListener) entry)

@@ -30,8 +30,8 @@ public record Mutant(
     }
 
     /** Creates a mutant that is tested on a single node without faults. */
-    static Mutant of(String name, String does, String workload, Rewrite... rewrites) {
-        return new Mutant(name, does, 1, true, List.of(rewrites), workload, "none", 8);
+    static Mutant of(String name, String description, String workload, Rewrite... rewrites) {
+        return new Mutant(name, description, 1, true, List.of(rewrites), workload, "none", 8);
     }
 
     /** Returns the names of the server classes that this mutant modifies. */

@@ -25,7 +25,7 @@ public final class MutantAgent {
         AgentBuilder agent = new AgentBuilder.Default()
                 .with(AgentBuilder.InitializationStrategy.NoOp.INSTANCE)
                 .with(AgentBuilder.TypeStrategy.Default.REDEFINE)
-                .with(new Announcing());
+                .with(new LoggingListener());
         for (Rewrite rewrite : Mutants.named(name).rewrites()) {
             agent = agent.type(ElementMatchers.named(rewrite.type()))
                     .transform((builder, type, loader, module, domain) -> rewrite.apply(builder, type));
@@ -35,7 +35,7 @@ public final class MutantAgent {
 
     /** A Byte Buddy listener that logs each modified class and each error. */
     @SuppressWarnings("SystemOut") // standard output is the starting node's log
-    private static final class Announcing extends AgentBuilder.Listener.Adapter {
+    private static final class LoggingListener extends AgentBuilder.Listener.Adapter {
         @Override
         public void onTransformation(
                 TypeDescription type,

@@ -54,7 +54,7 @@ final class WatchMutants {
                         "watches receive no delete events",
                         "watch",
                         Rewrite.advice(
-                                WATCH + "EventMatcher", named("match").and(takesArguments(3)), DeletionUntold.class)),
+                                WATCH + "EventMatcher", named("match").and(takesArguments(3)), DeletionDropped.class)),
                 Mutant.of(
                                 "gap-after-copy",
                                 "up-to-date watches miss the revisions of an installed snapshot",
@@ -114,7 +114,7 @@ final class WatchMutants {
         }
     }
 
-    static final class DeletionUntold {
+    static final class DeletionDropped {
         @Advice.OnMethodEnter
         static void leaveOut(@Advice.Argument(value = 1, readOnly = false) List<KeyEvent> events) {
             events = EventFilter.withoutDeletions(events);

@@ -34,12 +34,12 @@ final class ClockJumps implements Fault {
         StringBuilder what = new StringBuilder();
         for (int member = 0; member < cluster.size(); member++) {
             if (random.nextBoolean()) {
-                Skew wrong = CLOCKS.get(random.nextInt(CLOCKS.size()));
-                cluster.clock(member).set(wrong.offset(), wrong.speed());
+                Skew skew = CLOCKS.get(random.nextInt(CLOCKS.size()));
+                cluster.clock(member).set(skew.offset(), skew.speed());
                 what.append(what.isEmpty() ? "" : ", ")
                         .append(FaultCluster.name(member))
                         .append(' ')
-                        .append(wrong.words());
+                        .append(skew.words());
             }
         }
         return what.isEmpty() ? "no node" : what.toString();

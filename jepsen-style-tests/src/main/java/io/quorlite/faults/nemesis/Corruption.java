@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Corruption implements Fault {
     private static final int TORN_BYTES_MAX = 4096;
-    private static final int SCRATCHES = 4;
+    private static final int BIT_FLIPS = 4;
 
     /** The file to corrupt, and the kind of corruption. */
     enum Kind {
@@ -33,22 +33,22 @@ final class Corruption implements Fault {
         DATABASE("db", Corruption::flipSeveralBits);
 
         private final String place;
-        private final Corrupter deed;
+        private final Corrupter corrupter;
 
-        Kind(String place, Corrupter deed) {
+        Kind(String place, Corrupter corrupter) {
             this.place = place;
-            this.deed = deed;
+            this.corrupter = corrupter;
         }
     }
 
     /** A way to corrupt a file. */
     interface Corrupter {
-        void harm(RandomAccessFile file, Random random) throws IOException;
+        void corrupt(RandomAccessFile file, Random random) throws IOException;
     }
 
     private final FaultCluster cluster;
     private final Kind kind;
-    private int hit = -1;
+    private int target = -1;
 
     Corruption(FaultCluster cluster, Kind kind) {
         this.cluster = cluster;
@@ -57,31 +57,31 @@ final class Corruption implements Fault {
 
     @Override
     public String begin(Random random) throws IOException, InterruptedException {
-        if (hit < 0) {
-            hit = random.nextInt(cluster.size());
+        if (target < 0) {
+            target = random.nextInt(cluster.size());
         }
-        if (!cluster.node(hit).isAlive()) {
-            return FaultCluster.name(hit) + " (already down)";
+        if (!cluster.node(target).isAlive()) {
+            return FaultCluster.name(target) + " (already down)";
         }
         if (kind == Kind.DATABASE && random.nextBoolean()) {
             // a clean stop leaves all data in the database file, so the WAL cannot mask the corruption
-            cluster.node(hit).stop();
+            cluster.node(target).stop();
         } else {
-            cluster.node(hit).kill();
+            cluster.node(target).kill();
         }
-        Path file = largest(cluster.node(hit).dataDirectory().resolve(kind.place));
+        Path file = largest(cluster.node(target).dataDirectory().resolve(kind.place));
         if (file == null) {
-            return FaultCluster.name(hit) + " (no file to corrupt yet)";
+            return FaultCluster.name(target) + " (no file to corrupt yet)";
         }
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            kind.deed.harm(open, random);
+            kind.corrupter.corrupt(open, random);
         }
-        return FaultCluster.name(hit) + " " + Objects.requireNonNull(file.getFileName());
+        return FaultCluster.name(target) + " " + Objects.requireNonNull(file.getFileName());
     }
 
     @Override
     public void end() throws IOException, InterruptedException {
-        cluster.start(hit);
+        cluster.start(target);
     }
 
     @Override
@@ -126,7 +126,7 @@ final class Corruption implements Fault {
 
     /** Flips several bits, because much of a small database is free space. */
     private static void flipSeveralBits(RandomAccessFile file, Random random) throws IOException {
-        for (int i = 0; i < SCRATCHES; i++) {
+        for (int i = 0; i < BIT_FLIPS; i++) {
             flip(file, 0, 1, random);
         }
     }

@@ -105,7 +105,7 @@ public enum FaultKind {
     }
 
     /** Returns whether the fault corrupts data, so that a node may legitimately refuse to start. */
-    public boolean mayDisable() {
+    public boolean corruptsData() {
         return CORRUPTIONS.contains(this);
     }
 

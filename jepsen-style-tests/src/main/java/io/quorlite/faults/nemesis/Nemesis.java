@@ -23,7 +23,7 @@ public final class Nemesis {
 
     private final FaultCluster cluster;
     private final HistoryRecorder history;
-    private final Object acting = new Object();
+    private final Object actionLock = new Object();
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable Exception failure;
@@ -59,23 +59,23 @@ public final class Nemesis {
 
     private void run(FaultKind kind, Fault fault, Random random) {
         try {
-            while (!rest(QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_MAX - QUIET_MILLIS_MIN))) {
-                strike(kind, fault, random);
+            while (!sleepUnlessStopped(QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_MAX - QUIET_MILLIS_MIN))) {
+                injectAndHeal(kind, fault, random);
             }
         } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
             failure = new IOException(kind.argument(), e);
         }
     }
 
-    private void strike(FaultKind kind, Fault fault, Random random) throws IOException, InterruptedException {
+    private void injectAndHeal(FaultKind kind, Fault fault, Random random) throws IOException, InterruptedException {
         String target;
-        synchronized (acting) {
+        synchronized (actionLock) {
             target = fault.begin(random);
             history.faultBegan(kind.argument(), target);
             count++;
         }
-        rest(fault.holdMillis(random));
-        synchronized (acting) {
+        sleepUnlessStopped(fault.holdMillis(random));
+        synchronized (actionLock) {
             fault.end();
             history.faultEnded(kind.argument(), target);
         }
@@ -90,7 +90,7 @@ public final class Nemesis {
      * Sleeps for {@code millis}, and returns true immediately once {@link #stop} is called. Stopping shortens only
      * these sleeps, so a fault is never left half injected or half healed.
      */
-    private boolean rest(long millis) throws InterruptedException {
+    private boolean sleepUnlessStopped(long millis) throws InterruptedException {
         return stopped.await(millis, TimeUnit.MILLISECONDS);
     }
 }

@@ -63,10 +63,10 @@ final class Partition implements Fault {
             for (int other = 0; other < cluster.size(); other++) {
                 if (!side.contains(other)) {
                     if (inwards) {
-                        rules.hold(other, member);
+                        rules.block(other, member);
                     }
                     if (outwards) {
-                        rules.hold(member, other);
+                        rules.block(member, other);
                     }
                 }
             }
@@ -82,7 +82,7 @@ final class Partition implements Fault {
                 int distance = Math.min(Math.floorMod(a - b, size), Math.floorMod(b - a, size));
                 boolean cutInThree = size == 3 && a + b == 1;
                 if (cutInThree || (size > 3 && distance > reach)) {
-                    cluster.network().rules().hold(order.get(a), order.get(b));
+                    cluster.network().rules().block(order.get(a), order.get(b));
                 }
             }
         }

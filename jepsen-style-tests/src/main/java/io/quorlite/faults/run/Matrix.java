@@ -60,7 +60,7 @@ final class Matrix {
     static List<Cell> of(String name, long seed) {
         List<Cell> cells = new ArrayList<>();
         switch (name) {
-            case "quick" -> QUICK.forEach(words -> cells.add(cell(words, 3, QUICK_SECONDS, seed + cells.size())));
+            case "quick" -> QUICK.forEach(spec -> cells.add(cell(spec, 3, QUICK_SECONDS, seed + cells.size())));
             case "full" -> full(cells, seed, FULL_SECONDS);
             case "soak" -> full(cells, seed, SOAK_SECONDS);
             default -> throw new IllegalArgumentException("unknown matrix: " + name);
@@ -101,11 +101,11 @@ final class Matrix {
                 }
             }
         }
-        PAIRS.forEach(words -> cells.add(cell(words, 5, seconds, seed + cells.size())));
+        PAIRS.forEach(spec -> cells.add(cell(spec, 5, seconds, seed + cells.size())));
     }
 
-    private static Cell cell(String words, int nodes, int seconds, long seed) {
-        String[] parts = words.split(" ");
+    private static Cell cell(String spec, int nodes, int seconds, long seed) {
+        String[] parts = spec.split(" ");
         return Cell.of(parts[0], parts[1], nodes, seconds, seed);
     }
 }

@@ -121,19 +121,19 @@ public final class MutantHunt {
      * was not injected, and the run's result is meaningless.
      */
     private static void requireChanged(Mutant mutant, Path folder) throws IOException {
-        List<String> said = new ArrayList<>();
+        List<String> agentLines = new ArrayList<>();
         try (Stream<Path> logs = Files.walk(folder.resolve("logs"))) {
             for (Path log : logs.filter(Files::isRegularFile).toList()) {
                 // a killed node may leave a truncated UTF-8 character
                 Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
                         .filter(line -> line.startsWith(MutantAgent.CHANGED) || line.startsWith(MutantAgent.FAILED))
-                        .forEach(said::add);
+                        .forEach(agentLines::add);
             }
         }
-        boolean changed = mutant.types().stream().allMatch(type -> said.contains(MutantAgent.CHANGED + type));
-        if (!changed || said.stream().anyMatch(line -> line.startsWith(MutantAgent.FAILED))) {
+        boolean changed = mutant.types().stream().allMatch(type -> agentLines.contains(MutantAgent.CHANGED + type));
+        if (!changed || agentLines.stream().anyMatch(line -> line.startsWith(MutantAgent.FAILED))) {
             throw new IllegalStateException("mutant " + mutant.name()
-                    + " was not injected into any node, or only in part; the Java agent logged: " + said);
+                    + " was not injected into any node, or only in part; the Java agent logged: " + agentLines);
         }
     }
 }

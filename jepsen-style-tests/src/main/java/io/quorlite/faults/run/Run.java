@@ -19,7 +19,7 @@ import io.quorlite.faults.nemesis.FaultKind;
 import io.quorlite.faults.nemesis.Nemesis;
 import io.quorlite.faults.report.RunFolder;
 import io.quorlite.faults.workload.BankLoad;
-import io.quorlite.faults.workload.Compacting;
+import io.quorlite.faults.workload.Compactor;
 import io.quorlite.faults.workload.Load;
 import io.quorlite.faults.workload.Loads;
 import io.quorlite.faults.workload.Watches;
@@ -107,19 +107,19 @@ public final class Run {
                 cell.changesMembers(),
                 cell.workload() == Workload.RESTORE,
                 run.javaOptions());
-        RunFolder left = RunFolder.create(folder);
+        RunFolder runFolder = RunFolder.create(folder);
         try (FaultCluster cluster = new FaultCluster(plan);
-                HistoryRecorder history = HistoryRecorder.create(left.history(), System::nanoTime)) {
+                HistoryRecorder history = HistoryRecorder.create(runFolder.history(), System::nanoTime)) {
             history.runStarted(cell.seed(), cell.workload().argument(), cell.nemesis(), cell.nodes());
             try {
-                run.play(cluster, history);
+                run.execute(cluster, history);
             } finally {
                 run.workers.forEach(Worker::close);
             }
         }
-        History history = left.readHistory();
-        Result result = run.judge(history, left);
-        left.write(history, result.verdicts());
+        History history = runFolder.readHistory();
+        Result result = run.check(history, runFolder);
+        runFolder.write(history, result.verdicts());
         return result;
     }
 
@@ -144,13 +144,13 @@ public final class Run {
         if (mutant != null) {
             Path jar = folder.resolve("mutant.jar");
             AgentJar.write(jar);
-            String wrong = (all + " " + AgentJar.option(jar, mutant)).strip();
-            Collections.fill(options.subList(0, mutant.everywhere() ? cell.nodes() : 1), wrong);
+            String mutantOptions = (all + " " + AgentJar.option(jar, mutant)).strip();
+            Collections.fill(options.subList(0, mutant.everywhere() ? cell.nodes() : 1), mutantOptions);
         }
         return options;
     }
 
-    private void play(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
+    private void execute(FaultCluster cluster, HistoryRecorder history) throws IOException, InterruptedException {
         if (cell.workload() == Workload.HOSTILE) {
             everyNode().forEach(node -> cluster.node(node).setEnvironment("NODE_AGENT_HEAP", "64m"));
         }
@@ -182,21 +182,21 @@ public final class Run {
     private void applyLoadAndFaults(FaultCluster cluster, HistoryRecorder history, Load load, Watches watching)
             throws IOException, InterruptedException {
         history.phase("load");
-        TaskGroup crew = new TaskGroup();
+        TaskGroup clients = new TaskGroup();
         for (int i = 0; i < WORKERS; i++) {
             Worker worker = worker(cluster, history, 10 + i);
-            crew.start("worker-" + i, 0, () -> load.step(worker));
+            clients.start("worker-" + i, 0, () -> load.step(worker));
         }
         Worker operator = worker(cluster, history, 4);
-        crew.start("operator", 1_000, () -> load.operate(operator, watching));
-        Compacting compacting = new Compacting(worker(cluster, history, 2));
-        crew.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
+        clients.start("operator", 1_000, () -> load.operate(operator, watching));
+        Compactor compacting = new Compactor(worker(cluster, history, 2));
+        clients.start("compactor", 1_000, () -> compacting.stepAndProbe(watching));
         Nemesis nemesis = new Nemesis(cluster, history, cell.faults(), cell.seed());
         nemesis.start();
         TimeUnit.SECONDS.sleep(cell.seconds());
         faults = nemesis.stop();
         history.phase("heal");
-        crew.stop();
+        clients.stop();
     }
 
     /**
@@ -215,7 +215,7 @@ public final class Run {
                     "recovery",
                     "the cluster must recover after the faults are healed",
                     List.of("the cluster did not recover: " + problem.getMessage())));
-            ownVerdicts.addAll(ended(cluster));
+            ownVerdicts.addAll(exitedNodes(cluster));
         }
         history.phase(HistoryLine.Phase.FINAL_READS);
     }
@@ -224,7 +224,7 @@ public final class Run {
      * Returns an INVALID verdict named {@code survival} if nodes exited after all faults were healed. Unlike a recovery
      * timeout, such an exit cannot be caused by a busy machine.
      */
-    private List<Verdict> ended(FaultCluster cluster) {
+    private List<Verdict> exitedNodes(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()
                 .filter(node -> !cluster.node(node).isAlive())
                 .map(node -> FaultCluster.name(node) + " exited with code "
@@ -247,7 +247,7 @@ public final class Run {
 
     /** Returns the nodes that should be running, and records those that exited because of injected corruption. */
     private List<Integer> healthy(FaultCluster cluster) {
-        boolean mayRefuse = cell.faults().stream().anyMatch(FaultKind::mayDisable);
+        boolean mayRefuse = cell.faults().stream().anyMatch(FaultKind::corruptsData);
         List<Integer> healthy = new ArrayList<>();
         for (int node : everyNode()) {
             boolean refused =
@@ -273,7 +273,7 @@ public final class Run {
         ownVerdicts.addAll(FinalReads.take(last, nodes, watching, settleSeconds, history));
     }
 
-    private Result judge(History history, RunFolder left) {
+    private Result check(History history, RunFolder runFolder) {
         CheckerSuite suite = CheckerSuite.of(
                 cell.workload(),
                 new CheckerSuite.Settings(
@@ -286,7 +286,7 @@ public final class Run {
                 .flatMap(fault -> fault.expectedInLogs().stream())
                 .toList();
         List<Verdict> verdicts = new ArrayList<>(ownVerdicts);
-        verdicts.addAll(suite.check(history, left.logs(), expected));
+        verdicts.addAll(suite.check(history, runFolder.logs(), expected));
         return new Result(
                 cell,
                 verdicts,

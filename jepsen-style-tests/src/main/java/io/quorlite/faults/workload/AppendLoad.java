@@ -62,7 +62,7 @@ final class AppendLoad implements Load {
         written.forEach((list, elements) -> puts.add(new StoreRequest.Put(list, Lists.text(elements))));
         Worker.Result write = worker.call(new StoreRequest.Txn(compares, puts, List.of()));
         if (!write.isOk()) {
-            worker.endLike(write);
+            worker.completeFrom(write);
         } else if (write.txn().succeeded()) {
             worker.succeed(new Response.ListTxnResult(played));
         } else {

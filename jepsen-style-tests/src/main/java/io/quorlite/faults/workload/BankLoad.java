@@ -67,7 +67,7 @@ public final class BankLoad implements Load {
         worker.begin(new WorkloadRequest.BankRead());
         Worker.Result read = worker.call(new StoreRequest.Range(RecordedRange.prefix(PREFIX)));
         if (!read.isOk()) {
-            worker.endLike(read);
+            worker.completeFrom(read);
             return;
         }
         SortedMap<String, Long> balances = new TreeMap<>();
@@ -104,7 +104,7 @@ public final class BankLoad implements Load {
                         new StoreRequest.Put(to, Long.toString(Long.parseLong(payee.value()) + amount))),
                 List.of()));
         if (!write.isOk()) {
-            worker.endLike(write);
+            worker.completeFrom(write);
         } else if (write.txn().succeeded()) {
             worker.succeed(new Response.Done());
         } else {

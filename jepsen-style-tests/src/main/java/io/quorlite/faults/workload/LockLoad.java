@@ -33,7 +33,7 @@ final class LockLoad implements Load {
                 List.of(new StoreRequest.Put(lock, owner, lease, false)),
                 List.of()));
         if (!taken.isOk()) {
-            worker.endLike(taken);
+            worker.completeFrom(taken);
         } else if (!taken.txn().succeeded()) {
             worker.fail("another client holds the lock");
             worker.call(new StoreRequest.LeaseRevoke(lease));
@@ -58,7 +58,7 @@ final class LockLoad implements Load {
             } else if (renewed.isOk()) {
                 worker.fail("the lock's lease has expired");
             } else {
-                worker.endLike(renewed);
+                worker.completeFrom(renewed);
             }
         }
         if (worker.random().nextInt(4) > 0) { // otherwise the lock is abandoned and expires with its lease
@@ -67,7 +67,7 @@ final class LockLoad implements Load {
             if (revoked.isOk()) {
                 worker.succeed(new Response.Done());
             } else {
-                worker.endLike(revoked);
+                worker.completeFrom(revoked);
             }
         }
     }

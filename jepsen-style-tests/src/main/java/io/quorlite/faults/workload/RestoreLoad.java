@@ -68,9 +68,9 @@ final class RestoreLoad implements Load {
     }
 
     private void backUp(Worker worker, String name, String... options) throws InterruptedException {
-        List<String> words = new ArrayList<>(List.of("backup", "create", "-f", file(name)));
-        words.addAll(List.of(options));
-        cluster.command(worker.node(), words).expect(0, String.join(" ", words));
+        List<String> arguments = new ArrayList<>(List.of("backup", "create", "-f", file(name)));
+        arguments.addAll(List.of(options));
+        cluster.command(worker.node(), arguments).expect(0, String.join(" ", arguments));
     }
 
     private String file(String name) {
@@ -79,9 +79,9 @@ final class RestoreLoad implements Load {
 
     @Override
     public void step(Worker worker) throws InterruptedException {
-        int dice = worker.random().nextInt(100);
-        if (dice < 8) {
-            worker.call(new StoreRequest.Range(RecordedRange.ALL, 0, 0, dice < 2, false));
+        int percentile = worker.random().nextInt(100);
+        if (percentile < 8) {
+            worker.call(new StoreRequest.Range(RecordedRange.ALL, 0, 0, percentile < 2, false));
         } else if (writers.readLock().tryLock(200, TimeUnit.MILLISECONDS)) {
             try {
                 worker.call(new StoreRequest.Put(RestoreChecker.WRITTEN + unique.next(), ""));

@@ -44,7 +44,7 @@ final class SetLoad implements Load {
         if (read.isOk()) {
             worker.succeed(new Response.SetElements(elements(read.range().kvs())));
         } else {
-            worker.endLike(read);
+            worker.completeFrom(read);
         }
     }
 
@@ -68,7 +68,7 @@ final class SetLoad implements Load {
         if (last.isOk()) {
             worker.fail("every compare-and-set conflicted with another client's write");
         } else {
-            worker.endLike(last);
+            worker.completeFrom(last);
         }
     }
 

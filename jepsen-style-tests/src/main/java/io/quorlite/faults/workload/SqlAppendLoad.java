@@ -27,9 +27,9 @@ final class SqlAppendLoad implements Load {
         List<ListStep> steps = lists.steps(worker.random());
         WorkloadRequest request = new WorkloadRequest.ListTxn(steps);
         if (steps.stream().anyMatch(ListStep::isAppend) || worker.random().nextBoolean()) {
-            worker.sql().transact(request, connection -> played(connection, steps));
+            worker.sql().transact(request, connection -> execute(connection, steps));
         } else {
-            worker.sql().read(request, connection -> readAtOnce(connection, steps));
+            worker.sql().read(request, connection -> readInOneStatement(connection, steps));
         }
     }
 
@@ -37,10 +37,10 @@ final class SqlAppendLoad implements Load {
     @Override
     public void finalReads(Worker worker) throws InterruptedException {
         List<ListStep> steps = lists.everything();
-        worker.sql().readOnCurrentNode(new WorkloadRequest.ListTxn(steps), connection -> readAtOnce(connection, steps));
+        worker.sql().readOnCurrentNode(new WorkloadRequest.ListTxn(steps), connection -> readInOneStatement(connection, steps));
     }
 
-    private static Response played(Connection connection, List<ListStep> steps) throws SQLException {
+    private static Response execute(Connection connection, List<ListStep> steps) throws SQLException {
         List<ListStep> played = new ArrayList<>();
         try (PreparedStatement select = connection.prepareStatement("SELECT elements FROM list WHERE name = ?");
                 PreparedStatement upsert = connection.prepareStatement("INSERT INTO list VALUES (?, ?)"
@@ -68,7 +68,7 @@ final class SqlAppendLoad implements Load {
         return new Response.ListTxnResult(played);
     }
 
-    private static Response readAtOnce(Connection connection, List<ListStep> steps) throws SQLException {
+    private static Response readInOneStatement(Connection connection, List<ListStep> steps) throws SQLException {
         String names = String.join("\",\"", steps.stream().map(ListStep::key).toList());
         Map<String, List<Long>> found = new TreeMap<>();
         try (PreparedStatement select = connection.prepareStatement(

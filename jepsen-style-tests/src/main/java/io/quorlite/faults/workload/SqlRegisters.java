@@ -31,19 +31,19 @@ final class SqlRegisters implements RegisterLoad.Registers {
      */
     @Override
     public @Nullable Response call(Worker worker, StoreRequest request) throws InterruptedException {
-        WorkloadRequest told = new WorkloadRequest.InSql(request);
-        SqlClient.Work work = connection -> answer(connection, request);
+        WorkloadRequest recorded = new WorkloadRequest.InSql(request);
+        SqlClient.Work work = connection -> execute(connection, request);
         return request instanceof StoreRequest.Range
-                ? worker.sql().read(told, work)
-                : worker.sql().transact(told, work);
+                ? worker.sql().read(recorded, work)
+                : worker.sql().transact(recorded, work);
     }
 
     @Override
     public void readHere(Worker worker, StoreRequest.Range read) throws InterruptedException {
-        worker.sql().readOnCurrentNode(new WorkloadRequest.InSql(read), connection -> answer(connection, read));
+        worker.sql().readOnCurrentNode(new WorkloadRequest.InSql(read), connection -> execute(connection, read));
     }
 
-    private static Response answer(Connection connection, StoreRequest request) throws SQLException {
+    private static Response execute(Connection connection, StoreRequest request) throws SQLException {
         if (request instanceof StoreRequest.Range range) {
             List<RecordedKeyValue> found = found(connection, range.range());
             return new Response.RangeResult(0, found, found.size(), false);
@@ -75,7 +75,7 @@ final class SqlRegisters implements RegisterLoad.Registers {
                 : found.isEmpty(); // create revision 0 means that the key is absent
         if (holds) {
             for (StoreRequest write : success) {
-                answer(connection, write);
+                execute(connection, write);
             }
         }
         return new Response.TxnResult(0, holds, List.of());

@@ -26,8 +26,8 @@ public final class Watches {
     private final Random random;
     private final List<RecordedRange> ranges;
     private final int othersMax;
-    private final List<RecordedWatch> everything = new ArrayList<>();
-    private final List<RecordedWatch> others = new ArrayList<>();
+    private final List<RecordedWatch> allKeyWatches = new ArrayList<>();
+    private final List<RecordedWatch> rangeWatches = new ArrayList<>();
     private final List<RecordedWatch> atBoundary = new ArrayList<>();
     private final AtomicLong newlyCompacted = new AtomicLong();
     private volatile long reportedByAll;
@@ -47,7 +47,7 @@ public final class Watches {
         this.ranges = List.copyOf(ranges);
         this.othersMax = othersMax;
         for (int node = 0; node < cluster.size(); node++) {
-            everything.add(RecordedWatch.open(history, cluster.client(node), WatchSpec.EVERYTHING));
+            allKeyWatches.add(RecordedWatch.open(history, cluster.client(node), WatchSpec.EVERYTHING));
         }
     }
 
@@ -56,13 +56,13 @@ public final class Watches {
      * requests progress notifications for them. Call it about every 100 ms.
      */
     public void poll(boolean more) {
-        for (int node = 0; node < everything.size(); node++) {
-            openAgain(node);
+        for (int node = 0; node < allKeyWatches.size(); node++) {
+            reopen(node);
         }
         polls++;
-        others.removeIf(RecordedWatch::hasEnded);
+        rangeWatches.removeIf(RecordedWatch::hasEnded);
         atBoundary.removeIf(RecordedWatch::hasEnded);
-        reportedByAll = everything.stream()
+        reportedByAll = allKeyWatches.stream()
                 .mapToLong(RecordedWatch::reportedRevision)
                 .min()
                 .orElse(0);
@@ -75,14 +75,14 @@ public final class Watches {
                 atBoundary.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), spec));
             }
         }
-        if (more && others.size() < othersMax && random.nextInt(3) == 0) {
-            others.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), other()));
+        if (more && rangeWatches.size() < othersMax && random.nextInt(3) == 0) {
+            rangeWatches.add(RecordedWatch.open(history, cluster.client(random.nextInt(cluster.size())), other()));
         }
-        if (more && !others.isEmpty() && random.nextInt(20) == 0) {
-            others.get(random.nextInt(others.size())).cancel();
+        if (more && !rangeWatches.isEmpty() && random.nextInt(20) == 0) {
+            rangeWatches.get(random.nextInt(rangeWatches.size())).cancel();
         }
-        if (more && !others.isEmpty() && random.nextInt(10) == 0) {
-            others.get(random.nextInt(others.size())).requestProgress();
+        if (more && !rangeWatches.isEmpty() && random.nextInt(10) == 0) {
+            rangeWatches.get(random.nextInt(rangeWatches.size())).requestProgress();
         }
     }
 
@@ -102,11 +102,11 @@ public final class Watches {
         return reportedByAll;
     }
 
-    private void openAgain(int node) {
-        RecordedWatch watch = everything.get(node);
+    private void reopen(int node) {
+        RecordedWatch watch = allKeyWatches.get(node);
         if (watch.hasEnded() && (watch.isCreated() || polls % POLLS_BETWEEN_RETRIES == 0)) {
             long start = Math.max(watch.reportedRevision() + 1, watch.compactedTo());
-            everything.set(node, RecordedWatch.open(history, cluster.client(node), everythingFrom(start)));
+            allKeyWatches.set(node, RecordedWatch.open(history, cluster.client(node), everythingFrom(start)));
         }
     }
 
@@ -117,20 +117,20 @@ public final class Watches {
     public boolean settle(List<Integer> nodes, long revision, long seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (System.nanoTime() < deadline) {
-            nodes.forEach(this::openAgain);
+            nodes.forEach(this::reopen);
             polls++;
-            List<RecordedWatch> behind = new ArrayList<>(others);
-            behind.addAll(atBoundary);
+            List<RecordedWatch> lagging = new ArrayList<>(rangeWatches);
+            lagging.addAll(atBoundary);
             // Include watches on stopped nodes until they have ended, because the checker requires every open watch to
             // be complete.
-            behind.addAll(everything);
-            behind.removeIf(watch -> watch.hasEnded()
-                    ? !nodes.contains(everything.indexOf(watch))
+            lagging.addAll(allKeyWatches);
+            lagging.removeIf(watch -> watch.hasEnded()
+                    ? !nodes.contains(allKeyWatches.indexOf(watch))
                     : watch.reportedRevision() >= revision || watch.spec().startRevision() > revision);
-            if (behind.isEmpty()) {
+            if (lagging.isEmpty()) {
                 return true;
             }
-            behind.forEach(RecordedWatch::requestProgress);
+            lagging.forEach(RecordedWatch::requestProgress);
             TimeUnit.MILLISECONDS.sleep(200);
         }
         return false;
@@ -138,8 +138,8 @@ public final class Watches {
 
     /** Stops recording all watches, at the end of the run. */
     public void stopRecording() {
-        everything.forEach(RecordedWatch::stopRecording);
-        others.forEach(RecordedWatch::stopRecording);
+        allKeyWatches.forEach(RecordedWatch::stopRecording);
+        rangeWatches.forEach(RecordedWatch::stopRecording);
         atBoundary.forEach(RecordedWatch::stopRecording);
     }
 
@@ -149,7 +149,7 @@ public final class Watches {
     }
 
     private WatchSpec other() {
-        long newest = everything.stream()
+        long newest = allKeyWatches.stream()
                 .mapToLong(RecordedWatch::reportedRevision)
                 .max()
                 .orElse(0);

@@ -47,7 +47,7 @@ class PeerNetworkTest {
                 Socket dialer = dial(0, 1);
                 Socket accepted = second.accept()) {
             assertThat(accepted.getInputStream().readNBytes(32)).hasSize(32);
-            network.rules().hold(0, 1);
+            network.rules().block(0, 1);
 
             dialer.getOutputStream().write('x');
             accepted.getOutputStream().write('y');

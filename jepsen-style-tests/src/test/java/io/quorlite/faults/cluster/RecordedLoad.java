@@ -18,7 +18,7 @@ import io.quorlite.faults.run.FinalReads;
 import io.quorlite.faults.run.LeaderLog;
 import io.quorlite.faults.run.TaskGroup;
 import io.quorlite.faults.workload.BankLoad;
-import io.quorlite.faults.workload.Compacting;
+import io.quorlite.faults.workload.Compactor;
 import io.quorlite.faults.workload.Load;
 import io.quorlite.faults.workload.Loads;
 import io.quorlite.faults.workload.Watches;
@@ -78,7 +78,7 @@ final class RecordedLoad implements Worker.Cluster, AutoCloseable {
             load.setUp(worker);
             crew.start(workload.argument(), 0, () -> load.step(worker));
         }
-        crew.start("compactor", 1_000, new Compacting(worker())::step);
+        crew.start("compactor", 1_000, new Compactor(worker())::step);
     }
 
     /** Returns the folder of the recorded history. */

@@ -81,9 +81,9 @@ class HistoryTest {
         RecordedEvent delete = RecordedEvent.delete("a", 3, put.kv());
         recorder.runStarted(-3, "watch", "kill", 3);
         int watch = recorder.watchOpened("n2", WatchSpec.EVERYTHING);
-        recorder.heard(watch, HistoryLine.WatchHeard.Kind.CREATED, 1, 0);
+        recorder.watchMessage(watch, HistoryLine.WatchHeard.Kind.CREATED, 1, 0);
         recorder.faultBegan("kill", "n1");
-        recorder.heard(watch, 3, List.of(put, delete), false);
+        recorder.watchMessage(watch, 3, List.of(put, delete), false);
         recorder.leader("n2", 4);
         recorder.faultEnded("kill", "n1");
         recorder.phase("heal");

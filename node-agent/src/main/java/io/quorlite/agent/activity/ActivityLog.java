@@ -74,11 +74,11 @@ public final class ActivityLog implements AutoCloseable {
         record(kind, text, Map.of());
     }
 
-    private synchronized void record(Kind kind, String text, Map<String, Object> facts) {
+    private synchronized void record(Kind kind, String text, Map<String, Object> logFields) {
         Level level = kind == Kind.TROUBLE || kind == Kind.LOST ? Level.WARN : Level.INFO;
         LoggingEventBuilder line =
                 LOG.atLevel(level).addKeyValue("event", kind.name().toLowerCase(Locale.ROOT));
-        for (Map.Entry<String, Object> fact : facts.entrySet()) {
+        for (Map.Entry<String, Object> fact : logFields.entrySet()) {
             line = line.addKeyValue(fact.getKey(), fact.getValue());
         }
         line.log(text);
@@ -125,9 +125,9 @@ public final class ActivityLog implements AutoCloseable {
     public synchronized Activity since(long after) {
         List<Sample> newer = new ArrayList<>(samples);
         newer.removeIf(sample -> sample.number() <= after);
-        List<Event> told = new ArrayList<>(events);
-        told.removeIf(event -> event.number() <= after || event.number() > step);
-        return new Activity(name, started, step, STEP_MILLIS, newer, told);
+        List<Event> newerEvents = new ArrayList<>(events);
+        newerEvents.removeIf(event -> event.number() <= after || event.number() > step);
+        return new Activity(name, started, step, STEP_MILLIS, newer, newerEvents);
     }
 
     @Override

@@ -54,18 +54,18 @@ record ClusterView(
     static ClusterView read(
             Datastore store, Map<Long, MemberState> before, @Nullable Instant certificateEnd, Set<String> authorities) {
         DatastoreStatus status = store.status();
-        Set<Long> reached = new HashSet<>();
+        Set<Long> connectedIds = new HashSet<>();
         for (PeerCounts peer : store.counts().replication().peers()) {
             if (peer.connected()) {
-                reached.add(peer.memberId());
+                connectedIds.add(peer.memberId());
             }
         }
         long self = status.replication().memberId();
         Map<Long, MemberState> members = new TreeMap<>();
         for (Member member : store.membership().all()) {
             MemberState last = before.get(member.id());
-            boolean there = member.id() == self || reached.contains(member.id());
-            members.put(member.id(), new MemberState(member.name(), !member.learner(), contact(last, there)));
+            boolean connected = member.id() == self || connectedIds.contains(member.id());
+            members.put(member.id(), new MemberState(member.name(), !member.learner(), contact(last, connected)));
         }
         return new ClusterView(
                 self,
@@ -79,8 +79,8 @@ record ClusterView(
                 BackupState.of(store.system().get(BackupState.RECORD)));
     }
 
-    static Contact contact(@Nullable MemberState last, boolean there) {
-        if (there) {
+    static Contact contact(@Nullable MemberState last, boolean connected) {
+        if (connected) {
             return Contact.THERE;
         }
         return last == null || last.contact() == Contact.NONE_YET ? Contact.NONE_YET : Contact.LOST;
@@ -101,7 +101,7 @@ record ClusterView(
         leader(before, changes);
         certificates(before, changes);
         backups(before, changes);
-        trouble(before, changes);
+        diskAndAlarms(before, changes);
         return changes;
     }
 
@@ -191,14 +191,14 @@ record ClusterView(
         return time.toString().substring(0, "2030-01-01".length());
     }
 
-    private void trouble(ClusterView before, List<Change> changes) {
+    private void diskAndAlarms(ClusterView before, List<Change> changes) {
         if (room != before.room) {
-            Map<String, Object> facts = Map.of("diskRoom", room.name().toLowerCase(Locale.ROOT));
+            Map<String, Object> logFields = Map.of("diskRoom", room.name().toLowerCase(Locale.ROOT));
             switch (room) {
                 case ENOUGH ->
-                    changes.add(new Change(Kind.MENDED, "this node has enough free disk space again", facts));
-                case SCARCE -> changes.add(new Change(Kind.TROUBLE, "this node is low on disk space", facts));
-                case FULL, NONE -> changes.add(new Change(Kind.TROUBLE, "this node's disk is full", facts));
+                    changes.add(new Change(Kind.MENDED, "this node has enough free disk space again", logFields));
+                case SCARCE -> changes.add(new Change(Kind.TROUBLE, "this node is low on disk space", logFields));
+                case FULL, NONE -> changes.add(new Change(Kind.TROUBLE, "this node's disk is full", logFields));
             }
         }
         alarms.stream()

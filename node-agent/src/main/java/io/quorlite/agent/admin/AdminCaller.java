@@ -44,7 +44,7 @@ public record AdminCaller(Kind kind, String name, String address, String problem
 
     static final AdminCaller LOCAL = new AdminCaller(Kind.LOCAL, "", "");
 
-    boolean may(Access access) {
+    boolean isAllowed(Access access) {
         return switch (access) {
             case ANYONE -> true;
             case READ -> kind != Kind.ANONYMOUS;

@@ -102,8 +102,8 @@ public final class AdminClient {
     /** Converts an error response to a request for {@code path} into an exception. */
     AgentException error(String path, AdminResponse reply) {
         return reply.error()
-                .map(told -> OlderNode.explained(told, path, endpoint))
-                .orElseGet(() -> noAgent("HTTP status " + reply.status()));
+                .map(error -> OlderNode.explained(error, path, endpoint))
+                .orElseGet(() -> notAnAdminApi("HTTP status " + reply.status()));
     }
 
     /**
@@ -153,17 +153,17 @@ public final class AdminClient {
     }
 
     private AdminResponse exchange(String method, Duration timeout, Exchange exchange) {
-        AtomicBoolean cut = new AtomicBoolean();
+        AtomicBoolean deadlineExpired = new AtomicBoolean();
         try {
             return endpoint instanceof Endpoint.Local local
-                    ? local(local, timeout, cut, exchange)
+                    ? local(local, timeout, deadlineExpired, exchange)
                     : remote((Endpoint.Remote) endpoint, timeout, exchange);
         } catch (IOException e) {
-            throw cut.get() ? timedOut(timeout) : failed(method, e, timeout);
+            throw deadlineExpired.get() ? timedOut(timeout) : failed(method, e, timeout);
         }
     }
 
-    private AdminResponse local(Endpoint.Local local, Duration timeout, AtomicBoolean cut, Exchange exchange)
+    private AdminResponse local(Endpoint.Local local, Duration timeout, AtomicBoolean deadlineExpired, Exchange exchange)
             throws IOException {
         if (Files.notExists(local.socket())) {
             throw notRunning("the admin socket " + local.socket() + " does not exist");
@@ -171,7 +171,7 @@ public final class AdminClient {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(local.socket()))) {
             Future<?> deadline = TIMEOUT_TIMER.schedule(
                     () -> {
-                        cut.set(true);
+                        deadlineExpired.set(true);
                         channel.close();
                         return channel;
                     },
@@ -243,7 +243,7 @@ public final class AdminClient {
 
     private AgentException unreachable(IOException e, Duration timeout) {
         if (e instanceof AdminResponse.NotHttpException || isPlainText(e)) {
-            return noAgent(e instanceof SSLException ? "data that is not TLS" : "data that is not HTTP");
+            return notAnAdminApi(e instanceof SSLException ? "data that is not TLS" : "data that is not HTTP");
         }
         if (endpoint instanceof Endpoint.Local local && isDenied(e)) {
             return DataFolder.noAccess(local.socket());
@@ -271,11 +271,11 @@ public final class AdminClient {
                 || String.valueOf(e.getMessage()).contains("Permission denied");
     }
 
-    private AgentException noAgent(String answer) {
+    private AgentException notAnAdminApi(String response) {
         return new AgentException(
                 ExitCode.UNREACHABLE,
                 "NO_ADMIN_API",
-                "The server at " + endpoint + " is not a node agent's admin API: it responded with " + answer + ".",
+                "The server at " + endpoint + " is not a node agent's admin API: it responded with " + response + ".",
                 ADDRESS);
     }
 

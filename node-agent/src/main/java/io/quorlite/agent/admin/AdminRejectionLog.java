@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class AdminRejectionLog {
-    static final int LINES_A_MINUTE = 10;
+    static final int LINES_PER_MINUTE = 10;
     private static final int REQUEST_LENGTH_MAX = 100;
 
     private final Consumer<String> log;
@@ -19,7 +19,7 @@ final class AdminRejectionLog {
     }
 
     synchronized void rejected(String request, String from, String problem) {
-        if (lines == LINES_A_MINUTE) {
+        if (lines == LINES_PER_MINUTE) {
             suppressed++;
             return;
         }

@@ -29,8 +29,8 @@ public record AdminRequest(
      */
     public String origin() {
         int blank = forwardedFor.indexOf(' ');
-        boolean believed = caller.kind() == AdminCaller.Kind.NODE || caller.kind() == AdminCaller.Kind.LOCAL;
-        return blank >= 0 && believed ? forwardedFor.substring(blank + 1) : caller.address();
+        boolean trusted = caller.kind() == AdminCaller.Kind.NODE || caller.kind() == AdminCaller.Kind.LOCAL;
+        return blank >= 0 && trusted ? forwardedFor.substring(blank + 1) : caller.address();
     }
 
     /** Returns the value of a path variable. */

@@ -103,8 +103,8 @@ public final class AdminServer implements AutoCloseable {
     public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
         Class<? extends ServerChannel> type =
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-        UnauthenticatedConnections strangers = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
-        bind(type, new InetSocketAddress(address.host(), address.port()), strangers, channel -> {
+        UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
+        bind(type, new InetSocketAddress(address.host(), address.port()), unauthenticated, channel -> {
             SSLEngine engine = identity.acceptingEngine();
             engine.setWantClientAuth(true); // optional: a joining node has no certificate yet
             engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
@@ -140,7 +140,7 @@ public final class AdminServer implements AutoCloseable {
     private void bind(
             Class<? extends ServerChannel> type,
             SocketAddress address,
-            @Nullable UnauthenticatedConnections strangers,
+            @Nullable UnauthenticatedConnections unauthenticated,
             Preparation preparation)
             throws IOException {
         EventLoopGroup loop = loop();
@@ -157,14 +157,14 @@ public final class AdminServer implements AutoCloseable {
                                 .addLast(new UploadHandler(routes, threads))
                                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
                                 .addLast(new FlowControlHandler()) // one request at a time, even if pipelined
-                                .addLast(new RequestTimeoutHandler(timeouts, strangers))
+                                .addLast(new RequestTimeoutHandler(timeouts, unauthenticated))
                                 .addLast(new ChunkedWriteHandler()) // streams files with flow control
                                 .addLast(new RequestHandler(routes, threads, rejections));
                     }
                 });
         try {
             listening.add(bootstrap.bind(address).syncUninterruptibly().channel());
-            if (strangers != null) {
+            if (unauthenticated != null) {
                 var unused = loop.scheduleAtFixedRate(rejections::endMinute, 1, 1, TimeUnit.MINUTES);
             }
         } catch (Exception e) { // Netty rethrows checked exceptions undeclared

@@ -26,16 +26,16 @@ public final class BackupRoute {
     private static final String WITHOUT = "without";
 
     private final Datastore store;
-    private final Runnable made;
+    private final Runnable onCreated;
 
     /**
      * Creates the route.
      *
-     * @param made called after each backup is created
+     * @param onCreated called after each backup is created
      */
-    public BackupRoute(Datastore store, Runnable made) {
+    public BackupRoute(Datastore store, Runnable onCreated) {
         this.store = store;
-        this.made = made;
+        this.onCreated = onCreated;
     }
 
     /** Returns the request path for a backup that excludes the given SQL databases. */
@@ -47,21 +47,21 @@ public final class BackupRoute {
 
     public Object create(AdminRequest request) throws IOException {
         Set<String> without = Set.copyOf(request.query().getOrDefault(WITHOUT, List.of()));
-        return sent(() -> store.openBackup(without));
+        return streamBackup(() -> store.openBackup(without));
     }
 
     public Object createForEtcd(AdminRequest request) throws IOException {
-        return sent(store::openEtcdSnapshot);
+        return streamBackup(store::openEtcdSnapshot);
     }
 
     private interface Source {
         FileChannel open() throws IOException;
     }
 
-    private AdminReply sent(Source source) throws IOException {
+    private AdminReply streamBackup(Source source) throws IOException {
         try {
             AdminReply reply = AdminReply.file(source.open());
-            made.run();
+            onCreated.run();
             return reply;
         } catch (DatastoreException e) {
             if (e.kind() == DatastoreException.Kind.OVERLOADED) {

@@ -59,13 +59,13 @@ public final class BackupScheduleRoute {
 
     public Object show(AdminRequest request) throws Exception {
         records.sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
-        return shown();
+        return scheduleResponse();
     }
 
     public Object change(AdminRequest request) throws Exception {
         Change change = request.body(Change.class);
         var unused = records.sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
-        ClusterSchedule known = inForce();
+        ClusterSchedule known = effectiveSchedule();
         long everyMillis = change.every() == null ? known.everyMillis() : checkedMillis(change.every());
         int keep = change.keep() == null ? known.keep() : change.keep();
         if (keep < 1 || keep > BackupSettings.KEEP_MAX) {
@@ -74,9 +74,9 @@ public final class BackupScheduleRoute {
                     "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
         }
         ClusterSchedule next = new ClusterSchedule(change.on() == null ? known.on() : change.on(), everyMillis, keep);
-        var unusedOutcome = ClusterWaits.done(
+        var unusedOutcome = ClusterWaits.awaitResult(
                 records.commit(SystemTxn.put(ClusterSchedule.RECORD, next.encode())), "saving the backup schedule");
-        return shown();
+        return scheduleResponse();
     }
 
     private static long checkedMillis(long seconds) {
@@ -88,10 +88,10 @@ public final class BackupScheduleRoute {
         return every.toMillis();
     }
 
-    private Schedule shown() {
+    private Schedule scheduleResponse() {
         BackupSettings own = settings.get();
         Optional<ClusterSchedule> set = ClusterSchedule.of(records.get(ClusterSchedule.RECORD));
-        ClusterSchedule schedule = inForce();
+        ClusterSchedule schedule = effectiveSchedule();
         return new Schedule(
                 schedule.on(),
                 schedule.everyMillis() / 1_000,
@@ -102,7 +102,7 @@ public final class BackupScheduleRoute {
                 BackupStatus.of(records, Instant.now()));
     }
 
-    private ClusterSchedule inForce() {
+    private ClusterSchedule effectiveSchedule() {
         return ClusterSchedule.of(records.get(ClusterSchedule.RECORD))
                 .orElseGet(() -> settings.get().schedule());
     }

@@ -115,14 +115,14 @@ public final class CertificateOperations {
     CertificatesStatus status() {
         CaRecords records = new CaRecords(node.records());
         List<AuthorityStatus> authorities = records.trusted().stream()
-                .map(authority -> new AuthorityStatus(
-                        SpkiPin.of(authority).toString(),
-                        authority.getSubjectX500Principal().getName(),
-                        authority.getNotAfter().toInstant().toString()))
+                .map(ca -> new AuthorityStatus(
+                        SpkiPin.of(ca).toString(),
+                        ca.getSubjectX500Principal().getName(),
+                        ca.getNotAfter().toInstant().toString()))
                 .toList();
         return new CertificatesStatus(
                 authorities,
-                records.valid(Instant.now()).stream().map(this::shown).toList(),
+                records.valid(Instant.now()).stream().map(this::toStatus).toList(),
                 rotationStatus());
     }
 
@@ -165,7 +165,7 @@ public final class CertificateOperations {
         return status();
     }
 
-    private CertificateStatus shown(IssuedCertificate issued) {
+    private CertificateStatus toStatus(IssuedCertificate issued) {
         boolean revoked = node.records().get(REVOKED + issued.serial()).isPresent();
         return new CertificateStatus(
                 issued.name(),
@@ -216,7 +216,7 @@ public final class CertificateOperations {
             // If the revoked member was the leader that received this request, the other members may have closed its
             // connections before it could respond.
             boolean done = e.code().equals(AdminClient.NO_ANSWER)
-                    && ClusterWaits.reached(
+                    && ClusterWaits.waitUntil(
                             () -> revocations.revokedSince(member.get().id()).isPresent(), LOST_RESPONSE_WAIT);
             if (!done) {
                 throw e;
@@ -283,12 +283,12 @@ public final class CertificateOperations {
     /**
      * Commits changes to the system records (cluster metadata), in as many transactions as their number requires.
      *
-     * @param left returns the changes that have not been committed yet
+     * @param pendingChanges returns the changes that have not been committed yet
      */
-    private void commitAll(Supplier<List<SystemTxn.Change>> left) throws Exception {
-        for (List<SystemTxn.Change> now = left.get(); !now.isEmpty(); now = left.get()) {
+    private void commitAll(Supplier<List<SystemTxn.Change>> pendingChanges) throws Exception {
+        for (List<SystemTxn.Change> now = pendingChanges.get(); !now.isEmpty(); now = pendingChanges.get()) {
             List<SystemTxn.Change> some = now.subList(0, Math.min(now.size(), SystemTxn.CHANGES_MAX));
-            ClusterWaits.done(node.records().commit(new SystemTxn(List.of(), some)), "revoking certificates");
+            ClusterWaits.awaitResult(node.records().commit(new SystemTxn(List.of(), some)), "revoking certificates");
         }
     }
 }

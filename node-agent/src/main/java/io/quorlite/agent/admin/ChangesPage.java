@@ -58,7 +58,7 @@ final class ChangesPage implements WatchSink {
             return;
         }
         if (message instanceof WatchMessage.Events more) {
-            take(more.events());
+            addEvents(more.events());
         } else if (message instanceof WatchMessage.Progress progress) {
             endBefore(Math.max(next, progress.revision() + 1));
         } else if (message instanceof WatchMessage.Compacted compacted) {
@@ -78,8 +78,8 @@ final class ChangesPage implements WatchSink {
      *
      * @param events events in revision order; no revision is split across calls
      */
-    private void take(List<WatchEvent> events) {
-        int place = 0; // position within the current revision
+    private void addEvents(List<WatchEvent> events) {
+        int indexInRevision = 0; // position within the current revision
         for (WatchEvent event : events) {
             KeyValue kv = event.event().kv();
             if (kv.modRevision() > to) {
@@ -89,13 +89,13 @@ final class ChangesPage implements WatchSink {
             if (kv.modRevision() != next) {
                 next = kv.modRevision();
                 skip = 0;
-                place = 0;
+                indexInRevision = 0;
             }
-            if (++place <= skip) {
+            if (++indexInRevision <= skip) {
                 continue;
             }
             rows.row(kv, event.event().isDelete());
-            skip = place;
+            skip = indexInRevision;
             if (rows.length() >= KeyRows.PAGE_BYTES_MAX) {
                 end.countDown();
                 return;

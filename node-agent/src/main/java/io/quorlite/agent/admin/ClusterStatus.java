@@ -54,13 +54,13 @@ public record ClusterStatus(
      * Returns a copy of this status with the given cluster version. Adds a warning to finalize the upgrade if all
      * members run a newer binary than that version.
      *
-     * @param told returns the binary version that a member reported, given the member's ID
+     * @param reportedVersion returns the binary version that a member reported, given the member's ID
      */
-    ClusterStatus at(Release version, Function<String, Optional<Release>> told) {
+    ClusterStatus withClusterVersion(Release version, Function<String, Optional<Release>> reportedVersion) {
         List<Warning> all = new ArrayList<>(warnings);
         List<MemberStatus> known = members.stream()
                 .map(member -> member.orVersion(
-                        told.apply(member.id()).map(Release::toString).orElse(null)))
+                        reportedVersion.apply(member.id()).map(Release::toString).orElse(null)))
                 .toList();
         if (!known.isEmpty() && known.stream().allMatch(member -> isLater(member.version(), version))) {
             all.add(new Warning(
@@ -90,9 +90,9 @@ public record ClusterStatus(
                 sqlRoom);
     }
 
-    private static boolean isLater(@Nullable String program, Release cluster) {
-        return program != null
-                && Release.of(program)
+    private static boolean isLater(@Nullable String binaryVersion, Release cluster) {
+        return binaryVersion != null
+                && Release.of(binaryVersion)
                         .filter(release -> release.compareTo(cluster) > 0)
                         .isPresent();
     }

@@ -54,13 +54,13 @@ final class ClusterSummary {
 
     /** A certificate's validity period. */
     record Validity(Instant begin, Instant end) {
-        static final Validity EVER = new Validity(Instant.MIN, Instant.MAX);
+        static final Validity ALWAYS = new Validity(Instant.MIN, Instant.MAX);
 
         /**
          * Returns the error message for a certificate that is not valid yet because the issuing clock was ahead, or
          * null if its validity has begun.
          */
-        @Nullable String notYet(Instant now) {
+        @Nullable String notYetValidMessage(Instant now) {
             return now.isBefore(begin)
                     ? "clients cannot connect until " + begin + ", in "
                             + DurationText.format(Duration.between(now, begin))
@@ -83,36 +83,36 @@ final class ClusterSummary {
         }
     }
 
-    static ClusterStatus of(NodeStatus local, List<KnownMember> known, Map<Long, MemberResponse> answers, Instant now) {
-        return of(local, known, answers, Validity.EVER, BackupStatus.NONE, now);
+    static ClusterStatus of(NodeStatus local, List<KnownMember> known, Map<Long, MemberResponse> responses, Instant now) {
+        return of(local, known, responses, Validity.ALWAYS, BackupStatus.NONE, now);
     }
 
     /**
      * Builds the cluster status.
      *
-     * @param authority the validity period of the CA that signs the cluster's certificates
+     * @param caValidity the validity period of the CA that signs the cluster's certificates
      */
     static ClusterStatus of(
             NodeStatus local,
             List<KnownMember> known,
-            Map<Long, MemberResponse> answers,
-            Validity authority,
+            Map<Long, MemberResponse> responses,
+            Validity caValidity,
             BackupStatus backup,
             Instant now) {
-        NodeStatus leader = leader(answers);
+        NodeStatus leader = leader(responses);
         List<MemberStatus> members = known.stream()
                 .sorted(Comparator.comparing(one -> one.member().name()))
                 .map(one -> member(
-                        one, answers.getOrDefault(one.member().id(), MemberResponse.NOT_ASKED), leader, local, known))
+                        one, responses.getOrDefault(one.member().id(), MemberResponse.NOT_ASKED), leader, local, known))
                 .toList();
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         int healthy = (int)
                 voters.stream().filter(voter -> !voter.state().equals("down")).count();
         Quorum quorum = new Quorum(voters.size(), healthy, voters.size() / 2 + 1);
-        int tolerance = tolerance(voters, quorum, known, answers, local);
-        List<String> alarms = alarms(answers);
-        List<NodeStatus> told = answers.values().stream()
+        int tolerance = tolerance(voters, quorum, known, responses, local);
+        List<String> alarms = alarms(responses);
+        List<NodeStatus> statuses = responses.values().stream()
                 .map(MemberResponse::status)
                 .filter(Objects::nonNull)
                 .toList();
@@ -134,20 +134,20 @@ final class ClusterSummary {
                         BackupWarnings.withWarnings(
                                 DiskSpaceWarnings.withWarnings(
                                         HeapWarnings.withWarnings(
-                                                warnings(quorum, members, authority.end(), now), told),
-                                        answers.values()),
+                                                warnings(quorum, members, caValidity.end(), now), statuses),
+                                        responses.values()),
                                 backup),
                         leader == null ? local : leader,
-                        told),
+                        statuses),
                 backup,
                 degraded(
                         members,
                         quorum,
                         alarms,
-                        DiskSpaceWarnings.degraded(answers.values()),
+                        DiskSpaceWarnings.degraded(responses.values()),
                         local,
-                        authority.notYet(now)),
-                DatabaseSummary.of(told, known.size()),
+                        caValidity.notYetValidMessage(now)),
+                DatabaseSummary.of(statuses, known.size()),
                 null,
                 (leader == null ? local : leader).sqlRoom());
     }
@@ -160,7 +160,7 @@ final class ClusterSummary {
             List<MemberStatus> voters,
             Quorum quorum,
             List<KnownMember> known,
-            Map<Long, MemberResponse> answers,
+            Map<Long, MemberResponse> responses,
             NodeStatus local) {
         if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
             return 0; // no member accepts a write
@@ -172,7 +172,7 @@ final class ClusterSummary {
         long dependable = voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
-                    NodeStatus status = answers.getOrDefault(
+                    NodeStatus status = responses.getOrDefault(
                                     Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED)
                             .status();
                     return status == null ? !corrupt.contains(voter.id()) : serves(status);
@@ -193,10 +193,10 @@ final class ClusterSummary {
     }
 
     /** Returns the status of the self-declared leader with the highest term, or null if there is none. */
-    private static @Nullable NodeStatus leader(Map<Long, MemberResponse> answers) {
+    private static @Nullable NodeStatus leader(Map<Long, MemberResponse> responses) {
         NodeStatus leader = null;
-        for (MemberResponse answer : answers.values()) {
-            NodeStatus status = answer.status();
+        for (MemberResponse response : responses.values()) {
+            NodeStatus status = response.status();
             if (status != null && status.leads() && (leader == null || status.term() > leader.term())) {
                 leader = status;
             }
@@ -217,16 +217,16 @@ final class ClusterSummary {
 
     private static MemberStatus member(
             KnownMember known,
-            MemberResponse answer,
+            MemberResponse response,
             @Nullable NodeStatus leader,
             NodeStatus local,
             List<KnownMember> all) {
         Member member = known.member();
         String id = NodeRecord.hex(member.id());
-        NodeStatus status = answer.status();
+        NodeStatus status = response.status();
         NodeRecord nodeRecord = known.nodeRecord();
         NodeStatus.Progress progress = progress(leader, id);
-        Health health = health(known, answer, progress, leader, all.size() - 1);
+        Health health = health(known, response, progress, leader, all.size() - 1);
         boolean leads = leader != null ? leader.id().equals(id) : id.equals(local.leaderId());
         return new MemberStatus(
                 id,
@@ -258,8 +258,8 @@ final class ClusterSummary {
      */
     private static @Nullable Long lag(
             @Nullable NodeStatus status, NodeStatus.@Nullable Progress progress, @Nullable NodeStatus leader) {
-        long has = status != null ? status.appliedIndex() : progress != null ? progress.matchIndex() : 0;
-        return leader == null || (status == null && has == 0) ? null : (Long) Math.max(0, leader.commitIndex() - has);
+        long memberIndex = status != null ? status.appliedIndex() : progress != null ? progress.matchIndex() : 0;
+        return leader == null || (status == null && memberIndex == 0) ? null : (Long) Math.max(0, leader.commitIndex() - memberIndex);
     }
 
     private static NodeStatus.@Nullable Progress progress(@Nullable NodeStatus leader, String id) {
@@ -289,11 +289,11 @@ final class ClusterSummary {
 
     private static Health health(
             KnownMember known,
-            MemberResponse answer,
+            MemberResponse response,
             NodeStatus.@Nullable Progress progress,
             @Nullable NodeStatus leader,
             int peers) {
-        NodeStatus status = answer.status();
+        NodeStatus status = response.status();
         if (status != null) {
             String disk = DiskSpaceWarnings.message(status);
             if (disk != null) {
@@ -320,11 +320,11 @@ final class ClusterSummary {
                         "serves no requests until it has applied " + (status.commitIndex() - status.appliedIndex())
                                 + " committed entries");
             }
-            List<String> lacking = status.databasesOrNone().stream()
+            List<String> needingSnapshot = status.databasesOrNone().stream()
                     .filter(DatabaseStatus::needsCopy)
                     .map(DatabaseStatus::name)
                     .toList();
-            if (!lacking.isEmpty()) {
+            if (!needingSnapshot.isEmpty()) {
                 return new Health(
                         "degraded",
                         (peers > 0
@@ -332,18 +332,18 @@ final class ClusterSummary {
                                                 + " another node: "
                                         : "serves all data except these corrupt SQL databases, which must be restored from a backup"
                                                 + " (node-agent restore FILE): ")
-                                + String.join(", ", lacking));
+                                + String.join(", ", needingSnapshot));
             }
-            List<String> roomless = status.databasesOrNone().stream()
+            List<String> suspended = status.databasesOrNone().stream()
                     .filter(DatabaseStatus::lacksRoom)
                     .map(DatabaseStatus::name)
                     .toList();
-            if (!roomless.isEmpty()) {
+            if (!suspended.isEmpty()) {
                 return new Health(
                         "degraded",
                         "serves all data except these SQL databases, which are suspended because its disk is full"
                                 + " (they resume automatically after space is freed) or after an error (see its log): "
-                                + String.join(", ", roomless));
+                                + String.join(", ", suspended));
             }
             if (progress != null && progress.copying()) {
                 return new Health("healthy", "receiving a snapshot");
@@ -356,12 +356,12 @@ final class ClusterSummary {
             return BEING_REBUILT; // a member that is rebuilt at startup does not serve its admin API yet
         }
         if (heard) {
-            return answer.failure().isEmpty()
+            return response.failure().isEmpty()
                     ? new Health("healthy", known(peers))
-                    : new Health("degraded", "replicating, but its admin API is not reachable: " + answer.failure());
+                    : new Health("degraded", "replicating, but its admin API is not reachable: " + response.failure());
         }
-        if (!answer.failure().isEmpty()) {
-            return new Health("down", "not reachable: " + answer.failure());
+        if (!response.failure().isEmpty()) {
+            return new Health("down", "not reachable: " + response.failure());
         }
         return leader != null && progress != null
                 ? new Health("down", "not responding to the leader")
@@ -374,8 +374,8 @@ final class ClusterSummary {
                 : "Healthy with " + peers + (peers == 1 ? " known peer" : " known peers");
     }
 
-    private static List<String> alarms(Map<Long, MemberResponse> answers) {
-        return answers.values().stream()
+    private static List<String> alarms(Map<Long, MemberResponse> responses) {
+        return responses.values().stream()
                 .map(MemberResponse::status)
                 .filter(status -> status != null)
                 .flatMap(status -> status.alarms().stream())
@@ -385,18 +385,18 @@ final class ClusterSummary {
     }
 
     private static List<Warning> warnings(
-            Quorum quorum, List<MemberStatus> members, Instant authorityEnd, Instant now) {
+            Quorum quorum, List<MemberStatus> members, Instant caExpiry, Instant now) {
         List<Warning> warnings = new ArrayList<>();
         if (quorum.voters() == 2) {
             warnings.add(new Warning(
                     "W-TWO-VOTERS", "2 voters tolerate 0 failures: losing either stops writes. Add one more node."));
         }
-        if (authorityEnd.minus(CA_WARNING).isBefore(now)) {
+        if (caExpiry.minus(CA_WARNING).isBefore(now)) {
             warnings.add(
                     new Warning(
                             "W-AUTHORITY",
-                            "the cluster's CA certificate " + (authorityEnd.isBefore(now) ? "expired" : "expires")
-                                    + " at " + authorityEnd
+                            "the cluster's CA certificate " + (caExpiry.isBefore(now) ? "expired" : "expires")
+                                    + " at " + caExpiry
                                     + "; no certificate that it issued is valid after that. Rotate the CA: node-agent certs rotate-ca"));
         }
         for (MemberStatus member : members) {
@@ -483,16 +483,16 @@ final class ClusterSummary {
     private static String noLeader(List<MemberStatus> members, Quorum quorum) {
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
-        String here = voters.stream()
+        String reachable = voters.stream()
                 .filter(member -> !member.state().equals("down"))
                 .map(MemberStatus::name)
                 .collect(Collectors.joining(", "));
-        String away = voters.stream()
+        String unreachable = voters.stream()
                 .filter(member -> member.state().equals("down"))
                 .map(member -> member.name() + " (" + member.message().replace("not reachable: ", "") + ")")
                 .collect(Collectors.joining(", "));
         return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
-                + (here.isEmpty() ? "" : " (" + here + ")") + "."
-                + (away.isEmpty() ? " An election is in progress." : " Not reachable: " + away + ".");
+                + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
+                + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".");
     }
 }

@@ -18,13 +18,13 @@ final class ClusterWaits {
 
     private ClusterWaits() {}
 
-    static boolean reached(BooleanSupplier level) throws InterruptedException {
-        return reached(level, CHANGE);
+    static boolean waitUntil(BooleanSupplier condition) throws InterruptedException {
+        return waitUntil(condition, CHANGE);
     }
 
-    static boolean reached(BooleanSupplier level, Duration within) throws InterruptedException {
+    static boolean waitUntil(BooleanSupplier condition, Duration within) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + within.toNanos();
-        while (!level.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadlineNanos) {
                 return false;
             }
@@ -33,8 +33,8 @@ final class ClusterWaits {
         return true;
     }
 
-    static void await(String what, BooleanSupplier level) throws InterruptedException {
-        if (!reached(level)) {
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        if (!waitUntil(condition)) {
             throw new AgentException(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
@@ -43,7 +43,7 @@ final class ClusterWaits {
         }
     }
 
-    static <T> T done(CompletableFuture<T> future, String what) throws InterruptedException {
+    static <T> T awaitResult(CompletableFuture<T> future, String what) throws InterruptedException {
         try {
             return future.get(CHANGE.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
@@ -54,11 +54,11 @@ final class ClusterWaits {
                             + "; the operation may still complete.",
                     "See: node-agent status");
         } catch (ExecutionException e) {
-            throw refusal(ErrorTranslator.unwrap(e), what);
+            throw toAgentException(ErrorTranslator.unwrap(e), what);
         }
     }
 
-    private static AgentException refusal(Throwable failure, String what) {
+    private static AgentException toAgentException(Throwable failure, String what) {
         if (!(failure instanceof DatastoreException e)) {
             return ErrorTranslator.toAgentException(failure);
         }

@@ -53,7 +53,7 @@ public final class DatabaseRoutes {
 
     private Object drop(AdminRequest request) throws InterruptedException {
         String name = request.parameter("name");
-        if (!ClusterWaits.done(databases.drop(name), "dropping database " + name)) {
+        if (!ClusterWaits.awaitResult(databases.drop(name), "dropping database " + name)) {
             throw missing(name);
         }
         return new Names(databases.names());

@@ -28,39 +28,39 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
      * database.
      *
      * @param members the statuses of the members that responded
-     * @param all the total number of members
+     * @param memberCount the total number of members
      */
-    static @Nullable List<DatabaseSummary> of(Collection<NodeStatus> members, int all) {
+    static @Nullable List<DatabaseSummary> of(Collection<NodeStatus> members, int memberCount) {
         TreeMap<String, List<DatabaseStatus>> found = new TreeMap<>();
-        TreeMap<String, List<String>> lacking = new TreeMap<>();
-        TreeMap<String, List<String>> roomless = new TreeMap<>();
+        TreeMap<String, List<String>> needingSnapshot = new TreeMap<>();
+        TreeMap<String, List<String>> needingSpace = new TreeMap<>();
         for (NodeStatus member : members) {
             for (DatabaseStatus database : member.databasesOrNone()) {
                 found.computeIfAbsent(database.name(), any -> new ArrayList<>()).add(database);
                 if (database.needsCopy()) {
-                    lacking.computeIfAbsent(database.name(), any -> new ArrayList<>())
+                    needingSnapshot.computeIfAbsent(database.name(), any -> new ArrayList<>())
                             .add(member.name());
                 } else if (database.lacksRoom()) {
-                    roomless.computeIfAbsent(database.name(), any -> new ArrayList<>())
+                    needingSpace.computeIfAbsent(database.name(), any -> new ArrayList<>())
                             .add(member.name());
                 }
             }
         }
         List<DatabaseSummary> summaries = new ArrayList<>();
         found.forEach((name, each) -> {
-            List<String> words = new ArrayList<>();
-            if (lacking.containsKey(name)) {
-                words.add(snapshotMessage(lacking.get(name), all));
+            List<String> messages = new ArrayList<>();
+            if (needingSnapshot.containsKey(name)) {
+                messages.add(snapshotMessage(needingSnapshot.get(name), memberCount));
             }
-            if (roomless.containsKey(name)) {
-                words.add(diskSpaceMessage(roomless.get(name)));
+            if (needingSpace.containsKey(name)) {
+                messages.add(diskSpaceMessage(needingSpace.get(name)));
             }
             summaries.add(new DatabaseSummary(
                     name,
                     each.stream().mapToLong(DatabaseStatus::bytes).max().orElse(0),
                     each.stream().mapToLong(DatabaseStatus::lagEntries).max().orElse(0),
-                    words.isEmpty() ? HEALTHY : "degraded",
-                    String.join("; ", words)));
+                    messages.isEmpty() ? HEALTHY : "degraded",
+                    String.join("; ", messages)));
         });
         return summaries.isEmpty() ? null : summaries;
     }
@@ -68,19 +68,19 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
     /**
      * Describes which members need a snapshot of a database.
      *
-     * @param without the names of those members
-     * @param all the total number of members
+     * @param memberNames the names of those members
+     * @param memberCount the total number of members
      */
-    private static String snapshotMessage(List<String> without, int all) {
-        return without.size() == all
+    private static String snapshotMessage(List<String> memberNames, int memberCount) {
+        return memberNames.size() == memberCount
                 ? "no node has an intact replica: restore a backup, or export the remaining data and drop"
                         + " the database"
-                : String.join(", ", without.stream().sorted().toList()) + (without.size() == 1 ? " needs" : " need")
+                : String.join(", ", memberNames.stream().sorted().toList()) + (memberNames.size() == 1 ? " needs" : " need")
                         + " a snapshot from another node";
     }
 
-    private static String diskSpaceMessage(List<String> without) {
-        return String.join(", ", without.stream().sorted().toList())
-                + (without.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space");
+    private static String diskSpaceMessage(List<String> memberNames) {
+        return String.join(", ", memberNames.stream().sorted().toList())
+                + (memberNames.size() == 1 ? " is waiting for free disk space" : " are waiting for free disk space");
     }
 }

@@ -56,15 +56,15 @@ public final class DefragRoute {
     public record DefragResult(String member, long bytesBefore, long bytesAfter, boolean complete) {}
 
     Object handle(AdminRequest request) throws InterruptedException {
-        DefragRequest wish = parseRequest(request);
-        long seconds = wish.timeoutSeconds() == null ? 60 : wish.timeoutSeconds();
+        DefragRequest defragRequest = parseRequest(request);
+        long seconds = defragRequest.timeoutSeconds() == null ? 60 : defragRequest.timeoutSeconds();
         if (seconds < 1 || seconds > SECONDS_MAX) {
             throw malformed("timeoutSeconds must be between 1 and " + SECONDS_MAX + ", not " + seconds + ".");
         }
         ReplicationStatus status = node.store().status().replication();
-        if (wish.member() != null) {
-            Member member = MemberOperations.named(node.store().members(), wish.member())
-                    .orElseThrow(() -> malformed("There is no member '" + wish.member() + "'."));
+        if (defragRequest.member() != null) {
+            Member member = MemberOperations.named(node.store().members(), defragRequest.member())
+                    .orElseThrow(() -> malformed("There is no member '" + defragRequest.member() + "'."));
             if (member.id() != status.memberId()) {
                 return forward(request, status.memberId(), member, Duration.ofSeconds(seconds));
             }
@@ -88,7 +88,7 @@ public final class DefragRoute {
         return new AgentException(ExitCode.USAGE, "MALFORMED", text, "");
     }
 
-    private AdminReply forward(AdminRequest request, long self, Member member, Duration longest) {
+    private AdminReply forward(AdminRequest request, long self, Member member, Duration timeout) {
         AdminClient other = node.client(member.id())
                 .orElseThrow(() -> new AgentException(
                         ExitCode.UNREACHABLE,
@@ -98,24 +98,24 @@ public final class DefragRoute {
                         "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag")));
         String forwardedFor = NodeRecord.hex(self) + " " + request.caller().address();
         AdminResponse reply = other.exchange(
-                request.method(), request.target(), request.body(), forwardedFor.strip(), longest.plus(GRACE));
+                request.method(), request.target(), request.body(), forwardedFor.strip(), timeout.plus(GRACE));
         if (!reply.isOk()) {
             throw other.error(request.target(), reply);
         }
         return AdminReply.json(reply.status(), reply.body());
     }
 
-    private DefragResult defragmentLocally(Duration longest) throws InterruptedException {
+    private DefragResult defragmentLocally(Duration timeout) throws InterruptedException {
         try {
-            DefragmentResult given = node.store()
-                    .defragment(longest)
-                    .get(longest.plus(GRACE.dividedBy(2)).toMillis(), TimeUnit.MILLISECONDS);
-            return new DefragResult(node.name(), given.bytesBefore(), given.bytesAfter(), given.complete());
+            DefragmentResult result = node.store()
+                    .defragment(timeout)
+                    .get(timeout.plus(GRACE.dividedBy(2)).toMillis(), TimeUnit.MILLISECONDS);
+            return new DefragResult(node.name(), result.bytesBefore(), result.bytesAfter(), result.complete());
         } catch (TimeoutException e) {
             throw new AgentException(
                     ExitCode.TIMEOUT,
                     "TIMEOUT",
-                    "Defragmentation of " + node.name() + " did not finish within " + longest.toSeconds()
+                    "Defragmentation of " + node.name() + " did not finish within " + timeout.toSeconds()
                             + " s and is still running.",
                     "");
         } catch (ExecutionException e) {

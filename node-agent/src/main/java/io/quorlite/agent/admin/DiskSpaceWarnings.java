@@ -25,8 +25,8 @@ final class DiskSpaceWarnings {
     }
 
     /** Returns a message that names the full disks and the remedy, or null if no disk is full. */
-    static @Nullable String degraded(Collection<MemberResponse> answers) {
-        List<NodeStatus> full = with(answers, NodeStatus.Disk::isFull);
+    static @Nullable String degraded(Collection<MemberResponse> responses) {
+        List<NodeStatus> full = with(responses, NodeStatus.Disk::isFull);
         if (full.isEmpty()) {
             return null;
         }
@@ -38,9 +38,9 @@ final class DiskSpaceWarnings {
     }
 
     /** Returns {@code warnings}, plus a warning for each member that is low on disk space. */
-    static List<Warning> withWarnings(List<Warning> warnings, Collection<MemberResponse> answers) {
+    static List<Warning> withWarnings(List<Warning> warnings, Collection<MemberResponse> responses) {
         List<Warning> all = new ArrayList<>(warnings);
-        for (NodeStatus status : with(answers, NodeStatus.Disk::isScarce)) {
+        for (NodeStatus status : with(responses, NodeStatus.Disk::isScarce)) {
             NodeStatus.Disk disk = status.disk();
             if (disk != null) {
                 all.add(new Warning(
@@ -52,10 +52,10 @@ final class DiskSpaceWarnings {
         return all;
     }
 
-    private static List<NodeStatus> with(Collection<MemberResponse> answers, Predicate<NodeStatus.Disk> wanted) {
+    private static List<NodeStatus> with(Collection<MemberResponse> responses, Predicate<NodeStatus.Disk> wanted) {
         List<NodeStatus> found = new ArrayList<>();
-        for (MemberResponse answer : answers) {
-            NodeStatus status = answer.status();
+        for (MemberResponse response : responses) {
+            NodeStatus status = response.status();
             if (status != null && status.disk() != null && wanted.test(status.disk())) {
                 found.add(status);
             }

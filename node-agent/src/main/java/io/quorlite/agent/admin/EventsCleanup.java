@@ -75,17 +75,17 @@ public final class EventsCleanup {
         return step(request.body(EventsCleanupRequest.class));
     }
 
-    EventsStep step(EventsCleanupRequest wish) throws InterruptedException {
+    EventsStep step(EventsCleanupRequest cleanupRequest) throws InterruptedException {
         Read read = new Read(0, List.of(), false);
-        for (KeyRange range : StoredEvents.ranges(wish)) {
+        for (KeyRange range : StoredEvents.ranges(cleanupRequest)) {
             if (!read.more()) {
                 read = read.with(read(range, stepEventsMax - read.found().size()));
             }
         }
-        List<Found> doomed = StoredEvents.toDelete(read.found(), wish, secondsLeft(read.found(), wish));
-        List<Found> gone = wish.dryRun() ? doomed : delete(doomed);
+        List<Found> toDelete = StoredEvents.toDelete(read.found(), cleanupRequest, secondsLeft(read.found(), cleanupRequest));
+        List<Found> gone = cleanupRequest.dryRun() ? toDelete : delete(toDelete);
         return new EventsStep(
-                wish.dryRun(),
+                cleanupRequest.dryRun(),
                 read.revision(),
                 gone.stream()
                         .map(event ->
@@ -110,7 +110,7 @@ public final class EventsCleanup {
         if (limit <= 0) {
             return new Read(0, List.of(), true);
         }
-        return ClusterWaits.done(
+        return ClusterWaits.awaitResult(
                 store.range(Op.Range.of(range, 0, limit), ReadLevel.LINEARIZABLE, Listing::new), "listing events");
     }
 
@@ -140,9 +140,9 @@ public final class EventsCleanup {
      * Returns the remaining TTL in seconds of each event's lease, by lease ID. Events without a lease never expire and
      * have no entry.
      */
-    private Map<Long, Long> secondsLeft(List<Found> found, EventsCleanupRequest wish) throws InterruptedException {
+    private Map<Long, Long> secondsLeft(List<Found> found, EventsCleanupRequest cleanupRequest) throws InterruptedException {
         Map<Long, Long> secondsLeft = new HashMap<>();
-        if (wish.minTTLToKeepSeconds() == null) {
+        if (cleanupRequest.minTTLToKeepSeconds() == null) {
             return secondsLeft;
         }
         List<Long> leases = found.stream()
@@ -150,12 +150,12 @@ public final class EventsCleanup {
                 .filter(lease -> lease != 0)
                 .distinct()
                 .toList();
-        for (List<Long> some : parts(leases, CONCURRENT_TTL_LOOKUPS)) {
-            List<CompletableFuture<LeaseStatus>> asked = some.stream()
+        for (List<Long> some : partition(leases, CONCURRENT_TTL_LOOKUPS)) {
+            List<CompletableFuture<LeaseStatus>> lookups = some.stream()
                     .map(lease -> store.leaseTimeToLive(lease, false))
                     .toList();
-            for (CompletableFuture<LeaseStatus> answer : asked) {
-                LeaseStatus status = ClusterWaits.done(answer, "reading the TTLs of the events' leases");
+            for (CompletableFuture<LeaseStatus> lookup : lookups) {
+                LeaseStatus status = ClusterWaits.awaitResult(lookup, "reading the TTLs of the events' leases");
                 secondsLeft.put(status.id(), status.remainingSeconds());
             }
         }
@@ -165,12 +165,12 @@ public final class EventsCleanup {
     /**
      * Deletes the given Kubernetes events, except those modified since they were listed. Returns the deleted events.
      */
-    List<Found> delete(List<Found> doomed) throws InterruptedException {
+    List<Found> delete(List<Found> toDelete) throws InterruptedException {
         List<Found> gone = new ArrayList<>();
-        for (List<Found> batch : parts(doomed, BATCH_EVENTS)) {
+        for (List<Found> batch : partition(toDelete, BATCH_EVENTS)) {
             List<Op> deletions =
                     batch.stream().map(EventsCleanup::deletionIfUnchanged).toList();
-            TxnResult result = deleted(new Txn(List.of(), deletions, List.of()), gone.size());
+            TxnResult result = runDeletion(new Txn(List.of(), deletions, List.of()), gone.size());
             for (int i = 0; i < batch.size(); i++) {
                 if (result.results().get(i) instanceof OpResult.Nested one
                         && one.result().succeeded()) {
@@ -181,9 +181,9 @@ public final class EventsCleanup {
         return gone;
     }
 
-    private TxnResult deleted(Txn txn, int before) throws InterruptedException {
+    private TxnResult runDeletion(Txn txn, int before) throws InterruptedException {
         try {
-            return ClusterWaits.done(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
+            return ClusterWaits.awaitResult(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
         } catch (AgentException e) {
             throw new AgentException(
                     e.exitCode(),
@@ -200,7 +200,7 @@ public final class EventsCleanup {
                 List.of()));
     }
 
-    private static <T> List<List<T>> parts(List<T> all, int size) {
+    private static <T> List<List<T>> partition(List<T> all, int size) {
         List<List<T>> parts = new ArrayList<>();
         for (int from = 0; from < all.size(); from += size) {
             parts.add(all.subList(from, Math.min(all.size(), from + size)));

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
  * full. Thread-safe.
  */
 final class HandlerThreads implements AutoCloseable {
-    private static final int OPERATORS = 8;
+    private static final int OPERATOR_THREADS = 8;
     private static final int OPERATORS_WAITING_MAX = 64;
-    private static final int ANYONE = 4;
-    private static final int ANYONE_WAITING_MAX = 16;
+    private static final int UNAUTHENTICATED_THREADS = 4;
+    private static final int UNAUTHENTICATED_WAITING_MAX = 16;
 
-    private final ThreadPoolExecutor operators = pool("admin", OPERATORS, OPERATORS_WAITING_MAX);
-    private final ThreadPoolExecutor anyone = pool("admin-anyone", ANYONE, ANYONE_WAITING_MAX);
+    private final ThreadPoolExecutor operators = pool("admin", OPERATOR_THREADS, OPERATORS_WAITING_MAX);
+    private final ThreadPoolExecutor unauthenticated = pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
 
     private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
@@ -35,12 +35,12 @@ final class HandlerThreads implements AutoCloseable {
     }
 
     Executor of(Access access) {
-        return access == Access.ANYONE ? anyone : operators;
+        return access == Access.ANYONE ? unauthenticated : operators;
     }
 
     @Override
     public void close() {
-        List<ThreadPoolExecutor> pools = List.of(operators, anyone);
+        List<ThreadPoolExecutor> pools = List.of(operators, unauthenticated);
         pools.forEach(ThreadPoolExecutor::shutdown);
         try {
             for (ThreadPoolExecutor pool : pools) {

@@ -36,20 +36,20 @@ final class JoinOperations {
     }
 
     Object createToken(AdminRequest request) {
-        CreateTokenRequest wish = request.body().isBlank()
+        CreateTokenRequest tokenRequest = request.body().isBlank()
                 ? new CreateTokenRequest(null, null, null, null, null)
                 : request.body(CreateTokenRequest.class);
-        Duration ttl = wish.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(wish.ttlSeconds());
-        int uses = wish.uses() == null ? 1 : wish.uses();
+        Duration ttl = tokenRequest.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(tokenRequest.ttlSeconds());
+        int uses = tokenRequest.uses() == null ? 1 : tokenRequest.uses();
         JoinToken token = admissions
                 .tokens()
                 .create(
                         new JoinTokens.CreateRequest(
                                 ttl,
                                 uses,
-                                role(wish.role()),
-                                wish.name(),
-                                Objects.requireNonNullElse(wish.description(), ""),
+                                role(tokenRequest.role()),
+                                tokenRequest.name(),
+                                Objects.requireNonNullElse(tokenRequest.description(), ""),
                                 createdBy(request.caller()),
                                 issuerId(request.caller())),
                         endpoints());
@@ -106,7 +106,7 @@ final class JoinOperations {
     Object tokens() {
         return Map.of(
                 "tokens",
-                admissions.tokens().all().stream().map(JoinOperations::shown).toList());
+                admissions.tokens().all().stream().map(JoinOperations::displayFields).toList());
     }
 
     Object revokeToken(AdminRequest request) {
@@ -117,11 +117,11 @@ final class JoinOperations {
             throw new AgentException(
                     ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
-        return shown(admissions.tokens().revoke(id));
+        return displayFields(admissions.tokens().revoke(id));
     }
 
     /** Returns a token's fields for display, without the hash of its secret. */
-    private static Map<String, Object> shown(TokenRecord token) {
+    private static Map<String, Object> displayFields(TokenRecord token) {
         Instant now = Instant.now();
         Map<String, Object> shown = new LinkedHashMap<>();
         shown.put("id", token.id());

@@ -112,7 +112,7 @@ public final class KeyRoutes {
         if (limit < 1) { // the store would treat a limit below 1 as no limit
             throw new AgentException(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
         }
-        long asked = number(request, "revision", 0);
+        long requestedRevision = number(request, "revision", 0);
         return read(request, limit, () -> new RangeSink<Page>() {
             private final List<Key> keys = new ArrayList<>();
             private int chars;
@@ -130,7 +130,7 @@ public final class KeyRoutes {
 
             @Override
             public Page end(long revision, long count, boolean more) {
-                return new Page(asked > 0 ? asked : revision, keys, count > keys.size());
+                return new Page(requestedRevision > 0 ? requestedRevision : revision, keys, count > keys.size());
             }
         });
     }
@@ -157,7 +157,7 @@ public final class KeyRoutes {
     private Object value(AdminRequest request) throws InterruptedException {
         Bytes key = KeyText.parse(text(request, "key"));
         Op.Range range = Op.Range.of(KeyRange.single(key), number(request, "revision", 0), 1);
-        RangeResult result = ClusterWaits.done(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
+        RangeResult result = ClusterWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
         if (result.kvs().isEmpty()) {
             throw new AgentException(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
         }
@@ -171,7 +171,7 @@ public final class KeyRoutes {
 
     private <T> T read(AdminRequest request, long limit, Supplier<RangeSink<T>> sink) throws InterruptedException {
         Op.Range range = Op.Range.of(keys(request), number(request, "revision", 0), limit);
-        return ClusterWaits.done(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
+        return ClusterWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
     }
 
     /** Returns the range of keys that have the request's {@code prefix} and come after its {@code after} cursor. */

@@ -61,29 +61,29 @@ public final class KeyRows {
             throw new AgentException(
                     ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
-        Throttle pace;
+        Throttle throttle;
         Bytes page;
         try {
-            pace = Throttle.whileWriting(store::revision);
+            throttle = Throttle.whileWriting(store::revision);
             page = work.page(request);
         } finally {
             permit.release();
         }
-        pace.step();
+        throttle.step();
         return AdminReply.bytes(page);
     }
 
     private Bytes rows(AdminRequest request) throws InterruptedException {
-        long asked = KeyRoutes.number(request, "revision", 0);
+        long requestedRevision = KeyRoutes.number(request, "revision", 0);
         long limit = Math.min(PAGE_ROWS_MAX, KeyRoutes.number(request, "limit", PAGE_ROWS_MAX));
         long compacted = store.status().compactRevision();
         if (limit < 1) {
             // limit=0 requests only the current and compaction revisions; the store would treat it as no limit
-            long revision = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
+            long revision = ClusterWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
-        Op.Range range = Op.Range.of(KeyRoutes.keys(request), asked, limit);
-        return ClusterWaits.done(
+        Op.Range range = Op.Range.of(KeyRoutes.keys(request), requestedRevision, limit);
+        return ClusterWaits.awaitResult(
                 store.range(range, ReadLevel.LINEARIZABLE, () -> new RangeSink<Bytes>() {
                     private final KeyPage.Writer rows = new KeyPage.Writer();
 
@@ -99,7 +99,7 @@ public final class KeyRows {
 
                     @Override
                     public Bytes end(long revision, long count, boolean more) {
-                        return rows.end(asked > 0 ? asked : revision, compacted, 0, more);
+                        return rows.end(requestedRevision > 0 ? requestedRevision : revision, compacted, 0, more);
                     }
                 }),
                 "reading keys");
@@ -111,7 +111,7 @@ public final class KeyRows {
      */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
-            long newest = ClusterWaits.done(store.checkLinearizable(), "reading the current revision");
+            long newest = ClusterWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
                 throw new AgentException(
                         ExitCode.USAGE,

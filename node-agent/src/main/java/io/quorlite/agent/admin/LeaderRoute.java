@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  */
 final class LeaderRoute {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);
-    private static final Duration CHANGE_OF_LEADER = Duration.ofSeconds(10);
-    private static final Duration CALL = Duration.ofSeconds(90);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 50;
 
     private final LocalNode node;
@@ -30,7 +30,7 @@ final class LeaderRoute {
 
     Routes.Handler onLeader(Routes.Handler handler) {
         return request -> {
-            long deadlineNanos = System.nanoTime() + CHANGE_OF_LEADER.toNanos();
+            long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
             while (true) {
                 try {
                     ReplicationStatus status = awaitLeader();
@@ -38,10 +38,10 @@ final class LeaderRoute {
                 } catch (AgentException e) {
                     // Without a leader nothing was done, so a retry is safe. Only the node that first received the
                     // request retries.
-                    boolean again = e.exitCode() == ExitCode.NO_LEADER
+                    boolean retry = e.exitCode() == ExitCode.NO_LEADER
                             && request.forwardedFor().isEmpty()
                             && System.nanoTime() < deadlineNanos;
-                    if (!again) {
+                    if (!retry) {
                         throw e;
                     }
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -93,7 +93,7 @@ final class LeaderRoute {
         String forwardedFor =
                 NodeRecord.hex(status.memberId()) + " " + request.caller().address();
         AdminResponse reply =
-                leader.exchange(request.method(), request.target(), request.body(), forwardedFor.strip(), CALL);
+                leader.exchange(request.method(), request.target(), request.body(), forwardedFor.strip(), CALL_TIMEOUT);
         if (!reply.isOk()) {
             throw leader.error(request.target(), reply);
         }
@@ -114,7 +114,7 @@ final class LeaderRoute {
      * @return this member's Raft status after another member has become the leader
      */
     ReplicationStatus transferLeadership(long memberId) throws InterruptedException {
-        ClusterWaits.done(node.store().transferLeadership(memberId), "transferring leadership");
+        ClusterWaits.awaitResult(node.store().transferLeadership(memberId), "transferring leadership");
         AtomicReference<ReplicationStatus> seen = new AtomicReference<>();
         ClusterWaits.await("another node to become the leader", () -> {
             ReplicationStatus status = raftStatus.get();

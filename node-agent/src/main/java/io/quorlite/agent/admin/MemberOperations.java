@@ -72,7 +72,7 @@ final class MemberOperations {
             } catch (AgentException e) {
                 boolean gone = e.code().equals(AdminClient.NO_ANSWER)
                         && target.isPresent()
-                        && ClusterWaits.reached(
+                        && ClusterWaits.waitUntil(
                                 () -> find(NodeRecord.hex(target.get().id())).isEmpty(), LOST_RESPONSE_WAIT);
                 if (!gone) {
                     throw e;
@@ -83,7 +83,7 @@ final class MemberOperations {
     }
 
     Object remove(AdminRequest request) throws Exception {
-        Optional<PendingJoin> joining = joiningOnly(request.parameter("id"));
+        Optional<PendingJoin> joining = findPendingJoin(request.parameter("id"));
         if (joining.isPresent()) {
             return cancelJoin(joining.get());
         }
@@ -98,7 +98,7 @@ final class MemberOperations {
         }
         joiningNodes.cancel(target.id());
         try {
-            ClusterWaits.done(node.members().remove(target.id()), "removing " + target.name());
+            ClusterWaits.awaitResult(node.members().remove(target.id()), "removing " + target.name());
         } catch (AgentException e) {
             if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
                 // check the quorum again: if a voter has failed meanwhile, this check throws a clearer error
@@ -110,7 +110,7 @@ final class MemberOperations {
     }
 
     /** Finds, by name or ID, a node whose join request was accepted but that is not a member of the Raft group yet. */
-    private Optional<PendingJoin> joiningOnly(String text) {
+    private Optional<PendingJoin> findPendingJoin(String text) {
         return find(text).isPresent() ? Optional.empty() : joiningNodes.find(text);
     }
 
@@ -131,15 +131,15 @@ final class MemberOperations {
     Object role(AdminRequest request) throws Exception {
         Member target = member(request.parameter("id"));
         String word = request.body(RoleRequest.class).role().toUpperCase(Locale.ROOT);
-        Role wish = word.equals("AUTO") ? null : parse(word);
-        if (wish == Role.STANDBY || wish == Role.SPARE) {
+        Role requestedRole = word.equals("AUTO") ? null : parse(word);
+        if (requestedRole == Role.STANDBY || requestedRole == Role.SPARE) {
             guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
         }
-        attributes.change(target.id(), known -> known.wishing(wish));
-        if (wish == null) {
+        attributes.change(target.id(), known -> known.wishing(requestedRole));
+        if (requestedRole == null) {
             return result(target, "auto");
         }
-        boolean reached = ClusterWaits.reached(() -> roleOf(target.id()) == wish || !leads());
+        boolean reached = ClusterWaits.waitUntil(() -> roleOf(target.id()) == requestedRole || !leads());
         return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
     }
 
@@ -158,7 +158,7 @@ final class MemberOperations {
         guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
         draining(target, true);
         boolean done =
-                ClusterWaits.reached(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
+                ClusterWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
         return result(target, done ? "drained" : "draining");
     }
 

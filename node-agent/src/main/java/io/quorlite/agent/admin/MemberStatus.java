@@ -39,7 +39,7 @@ public record MemberStatus(
      * Returns a copy of this status whose version, if it is unknown, is {@code told}: the binary version that the
      * member last recorded in the cluster metadata.
      */
-    MemberStatus orVersion(@Nullable String told) {
+    MemberStatus orVersion(@Nullable String recordedVersion) {
         return new MemberStatus(
                 id,
                 name,
@@ -51,7 +51,7 @@ public record MemberStatus(
                 peerAddress,
                 clientUrls,
                 adminAddress,
-                version == null ? told : version,
+                version == null ? recordedVersion : version,
                 dbSizeBytes,
                 dbSizeInUseBytes,
                 appliedIndex,

@@ -55,7 +55,7 @@ final class NodeMetrics {
         MetricsText.Metric role =
                 text.gauge("quorlite_role", "Raft role of this node: 1 for the current role, 0 for the others.");
         for (ReplicationStatus.Role one : ReplicationStatus.Role.values()) {
-            role.add(one == group.role(), "role", word(one));
+            role.add(one == group.role(), "role", labelValue(one));
         }
         List<Member> members = node.members().all();
         text.gauge("quorlite_votes", "Whether this node is a voter.")
@@ -90,12 +90,12 @@ final class NodeMetrics {
                         "quorlite_disk_reserve_bytes",
                         "Disk space that the node reserves for use when the disk is full, in bytes.")
                 .add(node.store().counts().diskReserveBytes());
-        MetricsText.Metric room = text.gauge(
+        MetricsText.Metric spaceLevel = text.gauge(
                 "quorlite_disk_room",
                 "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at"
                         + " levels full and none.");
         for (DiskStatus.Room one : DiskStatus.Room.values()) {
-            room.add(one == disk.room(), "room", word(one));
+            spaceLevel.add(one == disk.room(), "room", labelValue(one));
         }
     }
 
@@ -115,15 +115,15 @@ final class NodeMetrics {
                 "quorlite_sql_database_lag_entries",
                 "Number of Raft log entries not yet applied to the SQL database on this node.");
         databases.forEach(one -> lag.add(one.lagEntries(), "database", one.name()));
-        MetricsText.Metric lacking = text.gauge(
+        MetricsText.Metric needsSnapshot = text.gauge(
                 "quorlite_sql_database_needs_copy",
                 "Whether the SQL database is unavailable on this node until a snapshot from another node"
                         + " is installed.");
-        databases.forEach(one -> lacking.add(one.needsCopy(), "database", one.name()));
-        MetricsText.Metric roomless = text.gauge(
+        databases.forEach(one -> needsSnapshot.add(one.needsCopy(), "database", one.name()));
+        MetricsText.Metric needsSpace = text.gauge(
                 "quorlite_sql_database_needs_room",
                 "Whether this node has suspended the SQL database because of a full disk or an error.");
-        databases.forEach(one -> roomless.add(one.lacksRoom(), "database", one.name()));
+        databases.forEach(one -> needsSpace.add(one.lacksRoom(), "database", one.name()));
     }
 
     /** Adds the SQL quota metrics, if a quota is set. */
@@ -215,7 +215,7 @@ final class NodeMetrics {
                 .orElseGet(() -> NodeRecord.hex(memberId));
     }
 
-    private static String word(Enum<?> value) {
+    private static String labelValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 

@@ -14,14 +14,14 @@ final class OlderNode {
      * Replaces a node's "unknown route" error with one that says that the node runs an older version. Returns any other
      * error unchanged.
      *
-     * @param told the error that the node returned
+     * @param error the error that the node returned
      * @param target the requested path, which is a valid route in this version
      */
-    static AgentException explained(AgentException told, String target, Endpoint endpoint) {
+    static AgentException explained(AgentException error, String target, Endpoint endpoint) {
         String path = target.replaceFirst("\\?.*", "");
-        boolean unknown = told.code().equals("METHOD") || ("there is no " + path).equals(told.getMessage());
+        boolean unknown = error.code().equals("METHOD") || ("there is no " + path).equals(error.getMessage());
         if (!unknown) {
-            return told;
+            return error;
         }
         boolean here = endpoint instanceof Endpoint.Local;
         return new AgentException(

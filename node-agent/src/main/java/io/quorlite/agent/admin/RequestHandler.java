@@ -77,9 +77,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             respond(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
             return;
         }
-        if (!request.caller().may(match.route().access())) {
-            String shown = request.caller().problem();
-            String problem = shown.isEmpty() ? "no client certificate was presented" : shown;
+        if (!request.caller().isAllowed(match.route().access())) {
+            String certificateProblem = request.caller().problem();
+            String problem = certificateProblem.isEmpty() ? "no client certificate was presented" : certificateProblem;
             respond(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
             return;
         }
@@ -131,11 +131,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private static AdminReply failed(AdminRequest request, Throwable failure) {
-        AgentException refusal = ErrorTranslator.toAgentException(failure);
-        if (refusal.exitCode() == ExitCode.INTERNAL_ERROR) {
+        AgentException error = ErrorTranslator.toAgentException(failure);
+        if (error.exitCode() == ExitCode.INTERNAL_ERROR) {
             LOG.warn("{} {} failed", request.method(), request.target(), failure);
         }
-        return AdminReply.error(ErrorReply.of(refusal));
+        return AdminReply.error(ErrorReply.of(error));
     }
 
     private AdminReply unknown(String path) {

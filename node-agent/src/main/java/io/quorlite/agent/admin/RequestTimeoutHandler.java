@@ -57,9 +57,9 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
         if (event == UploadHandler.CHUNK_RECEIVED) {
             await(ctx);
         }
-        boolean shown = event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
-        if (shown && !authenticated && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
-            leave(ctx);
+        boolean handshakeSucceeded = event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
+        if (handshakeSucceeded && !authenticated && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
+            untrack(ctx);
             authenticated = true;
             await(ctx);
         }
@@ -91,11 +91,11 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         stopWaiting();
-        leave(ctx);
+        untrack(ctx);
         ctx.fireChannelInactive();
     }
 
-    private void leave(ChannelHandlerContext ctx) {
+    private void untrack(ChannelHandlerContext ctx) {
         if (unauthenticated != null && !authenticated) {
             unauthenticated.remove(ctx.channel());
         }

@@ -66,7 +66,7 @@ public final class RestoreRoute {
         } catch (IllegalArgumentException e) {
             throw invalidBump(e);
         } catch (DatastoreException e) {
-            throw refusal(e);
+            throw toAgentException(e);
         }
     }
 
@@ -110,7 +110,7 @@ public final class RestoreRoute {
             throw new AgentException(
                     ExitCode.CORRUPTION, "DAMAGED_BACKUP", "The backup cannot be used: " + e.getMessage() + ".", "");
         } catch (DatastoreException e) {
-            throw refusal(e);
+            throw toAgentException(e);
         }
     }
 
@@ -124,7 +124,7 @@ public final class RestoreRoute {
         }
     }
 
-    private static AgentException refusal(DatastoreException e) {
+    private static AgentException toAgentException(DatastoreException e) {
         String problem = "Refused: " + e.getMessage() + ".";
         return switch (e.kind()) {
             case MEMBERSHIP -> new AgentException(ExitCode.REFUSED_UNSAFE, "RESTORE_REFUSED", problem, "");

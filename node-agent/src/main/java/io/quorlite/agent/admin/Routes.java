@@ -118,8 +118,8 @@ public final class Routes {
         return add(method, pattern, access, (request, threads) -> handler.handle(request), null);
     }
 
-    private Routes add(String method, String pattern, Access access, Dispatcher answer, @Nullable Uploads uploads) {
-        routes.add(new Route(method, pattern.split("/"), access, answer, uploads));
+    private Routes add(String method, String pattern, Access access, Dispatcher dispatcher, @Nullable Uploads uploads) {
+        routes.add(new Route(method, pattern.split("/"), access, dispatcher, uploads));
         return this;
     }
 

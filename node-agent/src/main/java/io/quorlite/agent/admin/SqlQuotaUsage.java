@@ -22,12 +22,12 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
      */
     static List<Warning> withWarnings(List<Warning> warnings, NodeStatus leader, Collection<NodeStatus> members) {
         List<Warning> all = new ArrayList<>(warnings);
-        SqlQuotaUsage room = leader.sqlRoom();
-        if (room != null && room.usedBytes >= WARNING_FRACTION * room.quotaBytes) {
+        SqlQuotaUsage usage = leader.sqlRoom();
+        if (usage != null && usage.usedBytes >= WARNING_FRACTION * usage.quotaBytes) {
             all.add(new Warning(
                     "W-SQL-QUOTA",
-                    "SQL databases use " + Sizes.format(room.usedBytes) + " of their quota of "
-                            + Sizes.format(room.quotaBytes)
+                    "SQL databases use " + Sizes.format(usage.usedBytes) + " of their quota of "
+                            + Sizes.format(usage.quotaBytes)
                             + ". At the quota, only writes that free space are accepted. Delete rows and run VACUUM, or"
                             + " raise the quota: "
                             + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
@@ -37,7 +37,7 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
                     "W-SQL-QUOTAS",
                     "nodes have different SQL quotas, and the leader's quota applies: "
                             + members.stream()
-                                    .map(member -> member.name() + " " + words(quota(member)))
+                                    .map(member -> member.name() + " " + formatQuota(quota(member)))
                                     .sorted()
                                     .collect(Collectors.joining(", "))
                             + ". Set the same quota: "
@@ -47,11 +47,11 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
     }
 
     private static long quota(NodeStatus member) {
-        SqlQuotaUsage room = member.sqlRoom();
-        return room == null ? 0 : room.quotaBytes;
+        SqlQuotaUsage usage = member.sqlRoom();
+        return usage == null ? 0 : usage.quotaBytes;
     }
 
-    private static String words(long quota) {
+    private static String formatQuota(long quota) {
         return quota == 0 ? "none" : Sizes.format(quota);
     }
 }

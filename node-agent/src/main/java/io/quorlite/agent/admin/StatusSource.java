@@ -93,7 +93,7 @@ public final class StatusSource implements AutoCloseable {
                 progress(),
                 disk(),
                 databases(),
-                sqlRoom(),
+                sqlQuotaUsage(),
                 node.store().indexMemory());
     }
 
@@ -106,7 +106,7 @@ public final class StatusSource implements AutoCloseable {
         return databases.isEmpty() ? null : databases;
     }
 
-    private @Nullable SqlQuotaUsage sqlRoom() {
+    private @Nullable SqlQuotaUsage sqlQuotaUsage() {
         Databases databases = node.store().databases();
         return databases.quotaBytes() == 0 ? null : new SqlQuotaUsage(databases.fileBytes(), databases.quotaBytes());
     }
@@ -144,18 +144,18 @@ public final class StatusSource implements AutoCloseable {
     public ClusterStatus cluster() {
         NodeStatus local = local();
         AttributeRecords attributes = new AttributeRecords(node.records());
-        Map<Long, ClusterSummary.MemberResponse> answers = new HashMap<>();
+        Map<Long, ClusterSummary.MemberResponse> responses = new HashMap<>();
         List<ClusterSummary.KnownMember> known = new ArrayList<>();
-        Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> asked = new HashMap<>();
-        Set<Long> damaged = corruptMembers();
+        Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> pending = new HashMap<>();
+        Set<Long> corrupt = corruptMembers();
         for (Member member : node.members().all()) {
             NodeRecord nodeRecord = nodeRecord(member.id());
             known.add(new ClusterSummary.KnownMember(
-                    member, attributes.of(member.id()), nodeRecord, damaged.contains(member.id())));
+                    member, attributes.of(member.id()), nodeRecord, corrupt.contains(member.id())));
             if (NodeRecord.hex(member.id()).equals(local.id())) {
-                answers.put(member.id(), ClusterSummary.MemberResponse.of(local));
+                responses.put(member.id(), ClusterSummary.MemberResponse.of(local));
             } else {
-                asked.put(
+                pending.put(
                         member.id(),
                         query(member, nodeRecord, local)
                                 .completeOnTimeout(
@@ -164,11 +164,11 @@ public final class StatusSource implements AutoCloseable {
                                         TimeUnit.MILLISECONDS));
             }
         }
-        asked.forEach((id, answer) -> answers.put(id, answer.join()));
+        pending.forEach((id, response) -> responses.put(id, response.join()));
         Instant now = Instant.now();
         ClusterVersion version = node.store().version();
-        return ClusterSummary.of(local, known, answers, caValidity(), BackupStatus.of(node.records(), now), now)
-                .at(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
+        return ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now)
+                .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }
 
     /**
@@ -193,7 +193,7 @@ public final class StatusSource implements AutoCloseable {
                         .map(signing -> new ClusterSummary.Validity(
                                 signing.getNotBefore().toInstant(),
                                 signing.getNotAfter().toInstant()))
-                        .orElse(ClusterSummary.Validity.EVER);
+                        .orElse(ClusterSummary.Validity.ALWAYS);
     }
 
     /**

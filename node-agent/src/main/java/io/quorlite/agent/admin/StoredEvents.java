@@ -46,16 +46,16 @@ final class StoredEvents {
      *
      * @throws AgentException if the namespace or cursor is malformed, because it could match more keys than intended
      */
-    static List<KeyRange> ranges(EventsCleanupRequest wish) {
-        String namespace = wish.namespace();
+    static List<KeyRange> ranges(EventsCleanupRequest request) {
+        String namespace = request.namespace();
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
             throw new AgentException(
                     ExitCode.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
         }
-        Bytes after = wish.after() == null ? Bytes.EMPTY : decode(wish.after());
+        Bytes after = request.after() == null ? Bytes.EMPTY : decode(request.after());
         List<KeyRange> ranges = new ArrayList<>();
         for (String resource : RESOURCES) {
-            String start = prefix(wish.prefix()) + resource + (namespace == null ? "" : namespace + "/");
+            String start = prefix(request.prefix()) + resource + (namespace == null ? "" : namespace + "/");
             KeyRange all = KeyRange.prefix(Bytes.utf8(start));
             KeyRange left = after.compareTo(all.from()) < 0 ? all : new KeyRange(after.successor(), all.to(), false);
             if (!left.isEmpty()) {
@@ -79,9 +79,9 @@ final class StoredEvents {
      *
      * @param secondsLeft the remaining TTL by lease ID; used only if the request filters by TTL
      */
-    static List<Found> toDelete(List<Found> found, EventsCleanupRequest wish, Map<Long, Long> secondsLeft) {
-        Long upTo = wish.upToRevision();
-        Long keep = wish.minTTLToKeepSeconds();
+    static List<Found> toDelete(List<Found> found, EventsCleanupRequest request, Map<Long, Long> secondsLeft) {
+        Long upTo = request.upToRevision();
+        Long keep = request.minTTLToKeepSeconds();
         return found.stream()
                 .filter(event -> upTo == null || event.modRevision() <= upTo)
                 .filter(event -> keep == null || secondsLeft.getOrDefault(event.lease(), Long.MAX_VALUE) < keep)

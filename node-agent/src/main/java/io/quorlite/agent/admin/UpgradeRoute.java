@@ -53,13 +53,13 @@ public final class UpgradeRoute {
                     "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.",
                     "See: node-agent upgrade");
         } catch (ExecutionException e) {
-            throw refusal(e);
+            throw toAgentException(e);
         }
         String now = node.store().version().current().toString();
         return new Finalized(now, !now.equals(before));
     }
 
-    private static AgentException refusal(ExecutionException failure) {
+    private static AgentException toAgentException(ExecutionException failure) {
         if (ErrorTranslator.unwrap(failure) instanceof DatastoreException e
                 && e.kind() == DatastoreException.Kind.MEMBERSHIP) {
             return new AgentException(

@@ -88,7 +88,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
         }
         AdminCaller.Access access = match.route().access();
         if (CrossSiteRequests.isCrossSiteWrite(head.method().name(), head.headers())
-                || !RequestHandler.caller(ctx.channel()).may(access)) {
+                || !RequestHandler.caller(ctx.channel()).isAllowed(access)) {
             discarding = true;
             ctx.fireChannelRead(withBody(head, "")); // RequestHandler repeats these checks and sends the error response
             return true;
@@ -109,27 +109,27 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void write(ChannelHandlerContext ctx, Uploading to) {
-        List<HttpContent> pieces = List.copyOf(waiting);
+        List<HttpContent> chunks = List.copyOf(waiting);
         waiting.clear();
         writing = true;
         try {
             threads.of(to.access()).execute(() -> {
                 Throwable failure = null;
                 try {
-                    for (HttpContent piece : pieces) {
-                        write(piece.content(), to.upload());
+                    for (HttpContent chunk : chunks) {
+                        write(chunk.content(), to.upload());
                     }
                 } catch (IOException | RuntimeException e) {
                     failure = e;
                 } finally {
-                    pieces.forEach(ReferenceCountUtil::release);
+                    chunks.forEach(ReferenceCountUtil::release);
                 }
-                boolean last = pieces.get(pieces.size() - 1) instanceof LastHttpContent;
+                boolean last = chunks.get(chunks.size() - 1) instanceof LastHttpContent;
                 Throwable failed = failure;
                 ctx.executor().execute(() -> written(ctx, to, last, failed));
             });
         } catch (RejectedExecutionException e) {
-            pieces.forEach(ReferenceCountUtil::release);
+            chunks.forEach(ReferenceCountUtil::release);
             reject(ctx, e);
         }
     }
@@ -166,11 +166,11 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
 
     private static FullHttpRequest withBody(HttpRequest head, String body) {
         ByteBuf content = Unpooled.copiedBuffer(body, StandardCharsets.US_ASCII);
-        FullHttpRequest whole = new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
-        whole.headers().set(head.headers()).remove(HttpHeaderNames.EXPECT);
+        FullHttpRequest request = new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
+        request.headers().set(head.headers()).remove(HttpHeaderNames.EXPECT);
         // the uploaded file is deleted when the connection closes
-        whole.headers().set(HttpHeaderNames.CONNECTION, "close");
-        return whole;
+        request.headers().set(HttpHeaderNames.CONNECTION, "close");
+        return request;
     }
 
     @Override

@@ -19,7 +19,7 @@ final class VoterGuard {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /** The maximum age of a voter's last response to the leader for that voter to count as alive. */
-    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(1);
 
     private static final long POLL_MILLIS = 50;
 
@@ -44,11 +44,11 @@ final class VoterGuard {
      * @throws AgentException if the action is unsafe; the message names a safe alternative
      */
     void require(QuorumGuard.Action action, Member target, boolean forced) throws InterruptedException {
-        long asked = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
-            Duration since = Duration.ofNanos(System.nanoTime() - asked);
+            Duration since = Duration.ofNanos(System.nanoTime() - startNanos);
             Optional<AgentException> refusal =
-                    refusal(action, target, forced, since.compareTo(FRESH) < 0 ? since : FRESH);
+                    refusal(action, target, forced, since.compareTo(RESPONSE_AGE_MAX) < 0 ? since : RESPONSE_AGE_MAX);
             if (refusal.isEmpty()) {
                 return;
             }

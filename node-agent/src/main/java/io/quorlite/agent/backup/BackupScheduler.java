@@ -87,12 +87,12 @@ public final class BackupScheduler implements AutoCloseable {
      * @param staging a local directory for temporary files, which the node cleans at startup
      */
     public static BackupScheduler start(Datastore store, String node, Path staging, BackupSettings settings) {
-        BackupScheduler keeper = new BackupScheduler(store, node, staging, settings);
-        keeper.thread.setDaemon(true);
-        keeper.thread.start();
+        BackupScheduler scheduler = new BackupScheduler(store, node, staging, settings);
+        scheduler.thread.setDaemon(true);
+        scheduler.thread.start();
         // a change to the replicated schedule or backup state may make the next backup due earlier
-        store.system().listen(() -> LockSupport.unpark(keeper.thread));
-        return keeper;
+        store.system().listen(() -> LockSupport.unpark(scheduler.thread));
+        return scheduler;
     }
 
     public BackupSettings settings() {
@@ -137,8 +137,8 @@ public final class BackupScheduler implements AutoCloseable {
                 ClusterSchedule.of(records.get(ClusterSchedule.RECORD)).orElseGet(own::schedule);
         Optional<SystemRecord> stored = records.get(BackupState.RECORD);
         BackupState state = BackupState.of(stored);
-        ReplicationStatus group = store.status().replication();
-        String self = hex(group.memberId());
+        ReplicationStatus raftStatus = store.status().replication();
+        String self = hex(raftStatus.memberId());
         List<String> members = store.members().stream()
                 .map(Member::id)
                 .map(BackupScheduler::hex)
@@ -146,9 +146,9 @@ public final class BackupScheduler implements AutoCloseable {
         Duration every = Duration.ofMillis(schedule.everyMillis());
         int failures = state.failure() == null ? 0 : state.failure().count();
         Elapsed times = times(state, self, members);
-        Priority place = BackupTiming.priority(self, hex(group.leaderId()), members, state);
-        Duration left = BackupTiming.timeUntilDue(every, times, failures, place);
-        if (!own.on() || !schedule.on() || group.leaderId() == 0 || !members.contains(self)) {
+        Priority priority = BackupTiming.priority(self, hex(raftStatus.leaderId()), members, state);
+        Duration left = BackupTiming.timeUntilDue(every, times, failures, priority);
+        if (!own.on() || !schedule.on() || raftStatus.leaderId() == 0 || !members.contains(self)) {
             return POLL_INTERVAL;
         }
         if (left.isNegative() || left.isZero()) {
@@ -186,8 +186,8 @@ public final class BackupScheduler implements AutoCloseable {
                     new ScheduledFiles(own.directory(), store.status().clusterId());
             Path file = files.next(Instant.now(), own.passphraseFile() != null);
             BackupFile.Verified verified = own.passphraseFile() == null
-                    ? verified(file)
-                    : encrypted(file, Passphrase.in(own.passphraseFile()));
+                    ? writeAndVerify(file)
+                    : writeEncrypted(file, Passphrase.in(own.passphraseFile()));
             long atMillis = Instant.now().toEpochMilli();
             Made made = new Made(
                     self,
@@ -224,12 +224,12 @@ public final class BackupScheduler implements AutoCloseable {
     /**
      * Writes an encrypted backup. The plaintext exists only in the staging directory, never in the backup directory.
      */
-    private BackupFile.Verified encrypted(Path file, Passphrase passphrase) throws IOException, InterruptedException {
+    private BackupFile.Verified writeEncrypted(Path file, Passphrase passphrase) throws IOException, InterruptedException {
         Path plain = staging.resolve("backup-to-encrypt");
         BackupFile.Verified verified;
         try {
             Files.deleteIfExists(plain);
-            verified = verified(plain);
+            verified = writeAndVerify(plain);
             EncryptedBackup.encrypt(plain, file, passphrase, Throttle.whileWriting(store::revision));
         } finally {
             Files.deleteIfExists(plain);
@@ -237,25 +237,25 @@ public final class BackupScheduler implements AutoCloseable {
         return verified;
     }
 
-    private BackupFile.Verified verified(Path file) throws IOException, InterruptedException {
-        for (int turn = 1; ; turn++) {
+    private BackupFile.Verified writeAndVerify(Path file) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
             try {
                 var unused = store.backup(file);
                 break;
             } catch (DatastoreException e) {
-                if (e.kind() != DatastoreException.Kind.OVERLOADED || turn == BUSY_ATTEMPTS_MAX) {
+                if (e.kind() != DatastoreException.Kind.OVERLOADED || attempt == BUSY_ATTEMPTS_MAX) {
                     throw e;
                 }
                 TimeUnit.SECONDS.sleep(BUSY_RETRY_SECONDS);
             }
         }
-        boolean whole = false;
+        boolean intact = false;
         try {
             BackupFile.Verified verified = BackupFile.verify(file, Throttle.whileWriting(store::revision));
-            whole = true;
+            intact = true;
             return verified;
         } finally {
-            if (!whole) {
+            if (!intact) {
                 Files.deleteIfExists(file);
             }
         }

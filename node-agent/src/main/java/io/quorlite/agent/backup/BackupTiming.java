@@ -15,13 +15,13 @@ final class BackupTiming {
      * The upper limit of the startup delay: the time after a node starts before it may take a backup. Half of that
      * delay separates the start times of members with successive {@link Priority} values.
      */
-    private static final Duration STEP_MAX = Duration.ofMinutes(10);
+    private static final Duration STARTUP_DELAY_MAX = Duration.ofMinutes(10);
 
     /**
      * The backup interval divided by this number gives the startup delay, before which a newly started node takes no
      * backup: ten minutes for a twelve-hour interval.
      */
-    private static final int STEPS = 72;
+    private static final int STARTUP_DELAY_DIVISOR = 72;
 
     /**
      * The minimum time by which a member waits longer than one with the next higher {@link Priority}, so that the
@@ -82,16 +82,16 @@ final class BackupTiming {
      *
      * @param failures the number of consecutive failed attempts
      */
-    static Duration timeUntilDue(Duration every, Elapsed times, int failures, Priority place) {
-        Duration step = min(STEP_MAX, every.dividedBy(STEPS));
-        Duration left = step.minus(times.start());
-        left = most(left, times.success(), every);
-        left = most(left, times.failure(), retryBackoff(every, failures));
-        Duration lost = every.dividedBy(CLAIM_TIMEOUT_DIVISOR);
-        left = most(left, times.othersStart(), lost.compareTo(CLAIM_TIMEOUT_MIN) < 0 ? CLAIM_TIMEOUT_MIN : lost);
-        Duration standIn = step.dividedBy(2);
-        return left.plus((standIn.compareTo(FAILOVER_DELAY_MIN) < 0 ? FAILOVER_DELAY_MIN : standIn)
-                .multipliedBy(place.ordinal()));
+    static Duration timeUntilDue(Duration every, Elapsed times, int failures, Priority priority) {
+        Duration startupDelay = min(STARTUP_DELAY_MAX, every.dividedBy(STARTUP_DELAY_DIVISOR));
+        Duration left = startupDelay.minus(times.start());
+        left = atLeastRemaining(left, times.success(), every);
+        left = atLeastRemaining(left, times.failure(), retryBackoff(every, failures));
+        Duration claimTimeout = every.dividedBy(CLAIM_TIMEOUT_DIVISOR);
+        left = atLeastRemaining(left, times.othersStart(), claimTimeout.compareTo(CLAIM_TIMEOUT_MIN) < 0 ? CLAIM_TIMEOUT_MIN : claimTimeout);
+        Duration failoverDelay = startupDelay.dividedBy(2);
+        return left.plus((failoverDelay.compareTo(FAILOVER_DELAY_MIN) < 0 ? FAILOVER_DELAY_MIN : failoverDelay)
+                .multipliedBy(priority.ordinal()));
     }
 
     /**
@@ -99,12 +99,12 @@ final class BackupTiming {
      * minute and doubles with each failure, up to one hour.
      */
     static Duration retryBackoff(Duration every, int failures) {
-        Duration first = every.dividedBy(10L * STEPS);
+        Duration first = every.dividedBy(10L * STARTUP_DELAY_DIVISOR);
         Duration longest = min(RETRY_MAX, every);
         return min(longest, first.multipliedBy(1L << Math.min(DOUBLINGS_MAX, Math.max(0, failures - 1))));
     }
 
-    private static Duration most(Duration left, @Nullable Duration since, Duration wait) {
+    private static Duration atLeastRemaining(Duration left, @Nullable Duration since, Duration wait) {
         Duration other = since == null ? left : wait.minus(since);
         return other.compareTo(left) > 0 ? other : left;
     }
@@ -120,7 +120,7 @@ final class BackupTiming {
      * it. Not thread-safe.
      */
     static final class AgeTracker {
-        private boolean looked;
+        private boolean initialized;
         private @Nullable Object seen;
         private long atNanos;
 
@@ -132,11 +132,11 @@ final class BackupTiming {
          * @param wroteMillis the time of the event, by the wall clock of the member that recorded it
          */
         @Nullable Duration age(@Nullable Object what, long wroteMillis, long nowMillis, long nowNanos) {
-            if (!looked || !Objects.equals(seen, what)) {
-                long ageMillis = looked ? 0 : Math.max(0, nowMillis - wroteMillis);
+            if (!initialized || !Objects.equals(seen, what)) {
+                long ageMillis = initialized ? 0 : Math.max(0, nowMillis - wroteMillis);
                 atNanos = nowNanos - Duration.ofMillis(ageMillis).toNanos();
                 seen = what;
-                looked = true;
+                initialized = true;
             }
             return what == null ? null : Duration.ofNanos(nowNanos - atNanos);
         }

@@ -33,12 +33,12 @@ public final class Retention {
      * Returns the backups to delete: all except the newest {@code keep}.
      *
      * @param stored the backups of one cluster
-     * @param whole a fully verified backup; it is always retained and counts toward {@code keep}, however old it
+     * @param verified a fully verified backup; it is always retained and counts toward {@code keep}, however old it
      *     appears
      */
-    public static List<Stored> surplus(Collection<Stored> stored, int keep, Path whole) {
+    public static List<Stored> surplus(Collection<Stored> stored, int keep, Path verified) {
         List<Stored> others = new ArrayList<>(newestFirst(stored));
-        others.removeIf(one -> one.file().equals(whole));
+        others.removeIf(one -> one.file().equals(verified));
         return others.subList(Math.min(others.size(), Math.max(0, keep - 1)), others.size());
     }
 }

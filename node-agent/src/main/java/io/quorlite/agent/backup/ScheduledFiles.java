@@ -63,8 +63,8 @@ public final class ScheduledFiles {
      * Deletes all except the newest {@code keep} backups. Never deletes {@code whole}, the backup that was just
      * verified.
      */
-    void prune(int keep, Path whole) throws IOException {
-        for (Stored one : Retention.surplus(stored(), keep, whole)) {
+    void prune(int keep, Path verified) throws IOException {
+        for (Stored one : Retention.surplus(stored(), keep, verified)) {
             Files.delete(one.file());
         }
     }

@@ -63,7 +63,7 @@ abstract class AgentCommand implements Callable<Integer> {
         if (!out().checkError() && !System.out.checkError()) {
             return false;
         }
-        OutputErrors.requireReader();
+        OutputErrors.throwUnlessBrokenPipe();
         return true;
     }
 

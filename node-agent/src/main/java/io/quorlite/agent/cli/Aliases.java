@@ -32,15 +32,15 @@ final class Aliases {
         if (arguments.size() < 2) {
             return new Translation(arguments, "");
         }
-        List<String> asked = arguments.subList(0, 2);
-        String name = NAMES.get(asked);
+        List<String> firstTwoWords = arguments.subList(0, 2);
+        String name = NAMES.get(firstTwoWords);
         if (name == null) {
             return new Translation(arguments, "");
         }
         List<String> translated = new ArrayList<>(List.of(name));
         translated.addAll(arguments.subList(2, arguments.size()));
         return new Translation(
-                translated, "'" + String.join(" ", asked) + "' is an alias for 'node-agent " + name + "'");
+                translated, "'" + String.join(" ", firstTwoWords) + "' is an alias for 'node-agent " + name + "'");
     }
 
     static Translation of(String... arguments) {

@@ -286,7 +286,7 @@ final class BackupCommand extends GroupCommand {
         ExitCode execute() throws Exception {
             TextTable table = new TextTable("CREATED (UTC)", "REVISION", "SIZE", "CLUSTER", "FILE");
             List<Map<String, Object>> backups = new ArrayList<>();
-            boolean whole = true;
+            boolean allIntact = true;
             List<Path> directories = directories();
             List<Path> files = new ArrayList<>();
             for (Path searched : directories) {
@@ -307,7 +307,7 @@ final class BackupCommand extends GroupCommand {
                             StatusTable.shortId(hex(backup.clusterId())),
                             name(file) + (encrypted ? "  encrypted" : ""));
                 } catch (DamagedBackupException e) {
-                    whole = false;
+                    allIntact = false;
                     backups.add(Map.of("file", file.toString(), "problem", String.valueOf(e.getMessage())));
                     table.row("-", "-", size, "-", name(file) + " cannot be used: " + e.getMessage());
                 }
@@ -319,7 +319,7 @@ final class BackupCommand extends GroupCommand {
             } else {
                 out().print(backups.isEmpty() ? "there are no backups in " + named(directories) + "\n" : table);
             }
-            return whole ? ExitCode.OK : ExitCode.CORRUPTION;
+            return allIntact ? ExitCode.OK : ExitCode.CORRUPTION;
         }
 
         private List<Path> directories() throws IOException {
@@ -328,10 +328,10 @@ final class BackupCommand extends GroupCommand {
             }
             Path here = Path.of("");
             Path scheduled = BackupSettings.of(folder()).directory();
-            boolean another = Files.isDirectory(scheduled)
+            boolean isSeparateDirectory = Files.isDirectory(scheduled)
                     && Files.isReadable(scheduled)
                     && !Files.isSameFile(scheduled, here.toAbsolutePath());
-            return another ? List.of(here, scheduled) : List.of(here);
+            return isSeparateDirectory ? List.of(here, scheduled) : List.of(here);
         }
 
         private static String named(List<Path> directories) {
@@ -387,9 +387,9 @@ final class BackupCommand extends GroupCommand {
         }
     }
 
-    static AgentException corrupt(Path file, DamagedBackupException damage) {
+    static AgentException corrupt(Path file, DamagedBackupException corruption) {
         return new AgentException(
-                ExitCode.CORRUPTION, "DAMAGED_BACKUP", file + " cannot be used: " + damage.getMessage() + ".", "");
+                ExitCode.CORRUPTION, "DAMAGED_BACKUP", file + " cannot be used: " + corruption.getMessage() + ".", "");
     }
 
     static String describe(Backup backup) {
@@ -405,13 +405,13 @@ final class BackupCommand extends GroupCommand {
      * Returns a phrase that names the SQL databases of a backup, or gives their number if there are many. The phrase
      * starts with {@code word}, and is empty if there are no databases.
      */
-    private static String databases(String word, List<String> names) {
+    private static String databases(String prefix, List<String> names) {
         if (names.isEmpty()) {
             return "";
         }
         return names.size() > DATABASES_NAMED
-                ? word + names.size() + " SQL databases"
-                : word + "the SQL database" + (names.size() == 1 ? " " : "s ") + String.join(", ", names);
+                ? prefix + names.size() + " SQL databases"
+                : prefix + "the SQL database" + (names.size() == 1 ? " " : "s ") + String.join(", ", names);
     }
 
     static String describeForEtcd(long revision) {
@@ -429,7 +429,7 @@ final class BackupCommand extends GroupCommand {
     static Map<String, Object> fields(Path file, Backup backup) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", file.toString());
-        fields.put("format", BackupFormat.QUORLITE.word());
+        fields.put("format", BackupFormat.QUORLITE.lowerCaseName());
         fields.put("clusterId", hex(backup.clusterId()));
         fields.put("clusterName", backup.clusterName());
         fields.put("member", backup.member());

@@ -27,13 +27,13 @@ enum BackupFormat {
         return prefix;
     }
 
-    String word() {
+    String lowerCaseName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the format's name in lower case, as {@code --help} shows it. */
     @Override
     public String toString() {
-        return word();
+        return lowerCaseName();
     }
 }

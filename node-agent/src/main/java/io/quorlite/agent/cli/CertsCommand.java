@@ -45,8 +45,8 @@ final class CertsCommand extends GroupCommand {
             }
             Instant now = Instant.now();
             status.authorities()
-                    .forEach(authority -> out().println("CA " + authority.pin() + "\n   " + authority.subject()
-                            + "  expires in " + left(authority.notAfter(), now)));
+                    .forEach(ca -> out().println("CA " + ca.pin() + "\n   " + ca.subject()
+                            + "  expires in " + left(ca.notAfter(), now)));
             TextTable table = new TextTable("NAME", "ROLE", "STORED ON", "SERIAL", "EXPIRES IN", "STATE");
             for (CertificateStatus one : status.certificates()) {
                 table.row(
@@ -178,7 +178,7 @@ final class CertsCommand extends GroupCommand {
                         + "; its connections will be closed within seconds");
                 if (Json.read(reply, Revoked.class).member()) {
                     out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name
-                            + global.forThisNode());
+                            + global.dataDirOption());
                 }
             }
             return ExitCode.OK;

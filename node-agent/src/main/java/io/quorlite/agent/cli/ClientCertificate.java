@@ -26,8 +26,8 @@ final class ClientCertificate {
     private ClientCertificate() {}
 
     static SSLContext context(GlobalOptions options, DataFolder folder) {
-        Files of = files(options, folder);
-        return context(of.authority, of.certificate, of.key);
+        Files pemFiles = files(options, folder);
+        return context(pemFiles.authority, pemFiles.certificate, pemFiles.key);
     }
 
     /** The PEM files for a TLS client: the CA certificate, the client certificate and its private key. */
@@ -46,20 +46,20 @@ final class ClientCertificate {
         return context(pki.resolve("ca.crt"), pki.resolve("node.crt"), pki.resolve("node.key"));
     }
 
-    private static SSLContext context(Path authority, Path certificate, Path key) {
+    private static SSLContext context(Path caCertificate, Path certificate, Path key) {
         try {
-            KeyStore own = empty();
+            KeyStore keyStore = empty();
             PrivateKey privateKey = Pem.privateKey(read("--key", key));
             List<X509Certificate> chain = Pem.certificates(read("--cert", certificate));
-            own.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            keyStore.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(own, NO_PASSWORD);
-            KeyStore believed = empty();
-            for (X509Certificate one : Pem.certificates(read("--cacert", authority))) {
-                believed.setCertificateEntry("ca-" + believed.size(), one);
+            keys.init(keyStore, NO_PASSWORD);
+            KeyStore trustStore = empty();
+            for (X509Certificate one : Pem.certificates(read("--cacert", caCertificate))) {
+                trustStore.setCertificateEntry("ca-" + trustStore.size(), one);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(believed);
+            trust.init(trustStore);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;

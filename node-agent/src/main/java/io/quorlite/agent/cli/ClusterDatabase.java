@@ -34,7 +34,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
      * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
      * classes can take longer.
      */
-    private static final Duration CALL = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     /** The largest {@code connectTimeout} that the JDBC driver accepts, in seconds. */
     private static final long CONNECT_SECONDS_MAX = 600;
@@ -54,10 +54,10 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
         try {
             return new ClusterDatabase(source(command, name, create).getConnection());
         } catch (SQLException e) {
-            AgentException refusal = SqlErrors.of(e);
+            AgentException error = SqlErrors.of(e);
             if (create || !"3D000".equals(e.getSQLState())) {
                 // SQLSTATE 3D000 means "no such database", or an invalid name if create is set
-                throw refusal;
+                throw error;
             }
             List<String> names = names(command);
             throw new AgentException(
@@ -66,14 +66,14 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
                     "Database " + name + " does not exist.",
                     (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
                             + "To create it: node-agent sql --create " + SqlCommand.openArguments(command, name)
-                            + command.global.forThisNode());
+                            + command.global.dataDirOption());
         }
     }
 
     static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
         AdminClient node = AdminClients.open(command);
         long connectSeconds =
-                Math.max(1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL).toSeconds()));
+                Math.max(1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL_TIMEOUT).toSeconds()));
         Map<String, String> options =
                 Map.of("create", String.valueOf(create), "connectTimeout", String.valueOf(connectSeconds));
         try {
@@ -92,7 +92,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
 
     private static SessionSource overTcp(
             AgentCommand command, AdminClient node, String name, Map<String, String> common) throws SessionException {
-        List<String> addresses = node.get("/v1/node", NodeStatus.class, command.timeout(CALL))
+        List<String> addresses = node.get("/v1/node", NodeStatus.class, command.timeout(CALL_TIMEOUT))
                 .addresses()
                 .client();
         Map<String, String> options = new HashMap<>(common);
@@ -112,7 +112,7 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
 
     static List<String> names(AgentCommand command) {
         return AdminClients.open(command)
-                .get(DatabaseRoutes.PATH, DatabaseRoutes.Names.class, command.timeout(CALL))
+                .get(DatabaseRoutes.PATH, DatabaseRoutes.Names.class, command.timeout(CALL_TIMEOUT))
                 .databases();
     }
 

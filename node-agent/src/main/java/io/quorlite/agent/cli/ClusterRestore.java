@@ -35,36 +35,36 @@ import java.util.concurrent.atomic.AtomicLong;
  * restart.
  */
 final class ClusterRestore {
-    private static final Duration LIMIT = Duration.ofHours(2);
-    private static final Duration CALL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(2);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MILLIS = 500;
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final AgentCommand command;
     private final AdminClient node;
-    private final Path named;
+    private final Path displayPath;
     private final Path file;
     private final ProgressLines progress;
 
     /**
      * Prepares an online restore of one backup file.
      *
-     * @param named the backup's path as the user gave it, for messages
+     * @param displayPath the backup's path as the user gave it, for messages
      * @param file the file to upload: {@code named} itself or its decrypted copy
      */
-    ClusterRestore(AgentCommand command, Path named, Path file) {
+    ClusterRestore(AgentCommand command, Path displayPath, Path file) {
         this.command = command;
         this.node = AdminClients.open(command);
-        this.named = named;
+        this.displayPath = displayPath;
         this.file = file;
         this.progress = new ProgressLines(command);
     }
 
     ExitCode run(boolean dryRun, RestoreOptions options) throws IOException, InterruptedException {
         VerifiedFile backup = VerifiedFile.of(file);
-        String answer = node.call(
-                "POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFile.facts(file), command.timeout(CALL));
-        RestorePlan plan = Json.read(answer, RestorePlan.class);
+        String response = node.call(
+                "POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFile.facts(file), command.timeout(CALL_TIMEOUT));
+        RestorePlan plan = Json.read(response, RestorePlan.class);
         require(plan, options);
         StoreContents current = plan.current();
         List<String> changes = current == null
@@ -78,7 +78,7 @@ final class ClusterRestore {
         changes.forEach(progress::say);
         Confirmation.ask(
                 command,
-                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + named + "?");
+                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + displayPath + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
         report(revision, plan, backup, changes);
@@ -165,11 +165,11 @@ final class ClusterRestore {
     private String send(RestoreOptions options) throws InterruptedException {
         AtomicLong sent = new AtomicLong();
         String path = RestoreRoute.PATH + RestoreRoute.query(options);
-        CompletableFuture<String> answer = CompletableFuture.supplyAsync(
-                () -> node.upload("POST", path, new FileUpload(file, sent), command.timeout(LIMIT)));
+        CompletableFuture<String> response = CompletableFuture.supplyAsync(
+                () -> node.upload("POST", path, new FileUpload(file, sent), command.timeout(DEFAULT_TIMEOUT)));
         while (true) {
             try {
-                return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                return response.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 show(sent.get());
             } catch (ExecutionException e) {
@@ -185,7 +185,7 @@ final class ClusterRestore {
             return;
         }
         try {
-            RestoreProgress all = node.get(RestoreRoute.PATH, RestoreProgress.class, CALL);
+            RestoreProgress all = node.get(RestoreRoute.PATH, RestoreProgress.class, CALL_TIMEOUT);
             if (all.bytes() == 0 || all.sentBytes() == all.bytes()) {
                 progress.inProgress("load", "the nodes are verifying or loading the backup", 0, 0);
             } else {
@@ -198,8 +198,8 @@ final class ClusterRestore {
         }
     }
 
-    private void showProgress(String phase, String words, long done, long total) {
-        progress.inProgress(phase, words + " " + Sizes.format(done) + " / " + Sizes.format(total), done, total);
+    private void showProgress(String phase, String label, long done, long total) {
+        progress.inProgress(phase, label + " " + Sizes.format(done) + " / " + Sizes.format(total), done, total);
     }
 
     private record FileUpload(Path file, AtomicLong sent) implements AdminResponse.Sender {

@@ -43,11 +43,11 @@ final class CopyDirectory implements AutoCloseable {
         deleteLeftovers(parent, root);
         // Lock the file under a temporary name, so that no other command finds an unlocked lock file and deletes this
         // directory.
-        Path unnamed = root.resolve("new");
-        FileChannel lock = FileChannel.open(unnamed, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        Path temporaryLockFile = root.resolve("new");
+        FileChannel lock = FileChannel.open(temporaryLockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try {
             lock.lock();
-            Files.move(unnamed, root.resolve(LOCK));
+            Files.move(temporaryLockFile, root.resolve(LOCK));
             Files.createDirectory(root.resolve(COPY));
             return new CopyDirectory(root, lock);
         } catch (IOException | RuntimeException e) {

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
  * first second.
  */
 final class CopyProgress implements KeyTables.Progress {
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DISPLAY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ProgressLines lines;
-    private long began;
+    private long startNanos;
 
     CopyProgress(ProgressLines lines) {
         this.lines = lines;
@@ -22,8 +22,8 @@ final class CopyProgress implements KeyTables.Progress {
     @Override
     public void copied(long keys, long bytes) {
         long now = System.nanoTime();
-        began = began == 0 ? now : began;
-        if (now - began >= SILENT_NANOS) {
+        startNanos = startNanos == 0 ? now : startNanos;
+        if (now - startNanos >= DISPLAY_DELAY_NANOS) {
             lines.inProgress(
                     "copy", String.format(Locale.ROOT, "copying keys: %,d, %s", keys, Sizes.format(bytes)), keys, 0);
         }
@@ -31,7 +31,7 @@ final class CopyProgress implements KeyTables.Progress {
 
     @Override
     public void done() {
-        began = 0;
+        startNanos = 0;
         lines.endLine();
     }
 }

@@ -29,7 +29,7 @@ final class CopySteps {
     private final ProgressLines lines;
     private final Source source;
     private final CopyTarget target;
-    private final String otherTarget;
+    private final String nonEmptyTargetHint;
     private final Copier copier;
     private final Path receiptFile;
     private final long startNanos = System.nanoTime();
@@ -41,14 +41,14 @@ final class CopySteps {
      *
      * @param route identifies the source, target and key prefix; only a command with the same route can update the
      *     target of a finished copy incrementally
-     * @param otherTarget the hint to print if the target is not empty
+     * @param nonEmptyTargetHint the hint to print if the target is not empty
      */
-    CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String otherTarget) {
+    CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String nonEmptyTargetHint) {
         this.command = command;
         this.lines = new ProgressLines(command);
         this.source = source;
         this.target = target;
-        this.otherTarget = otherTarget;
+        this.nonEmptyTargetHint = nonEmptyTargetHint;
         this.copier = new Copier(source, target);
         this.receiptFile = CopyReceipt.file(command.folder().root(), route);
     }
@@ -63,7 +63,7 @@ final class CopySteps {
             if (finished != null && target.follow(finished)) {
                 lines.say("The target is unchanged since this copy last finished, so only the differences are copied.");
             } else {
-                target.requireEmpty(otherTarget);
+                target.requireEmpty(nonEmptyTargetHint);
             }
         }
         lines.inProgress("look", "reading " + source.name(), 0, 0);
@@ -104,7 +104,7 @@ final class CopySteps {
         });
         Runtime.getRuntime().addShutdownHook(interrupted);
         try {
-            return copied(contents);
+            return copyAndVerify(contents);
         } catch (AgentException e) {
             throw e.hint().isEmpty() && e.exitCode() != ExitCode.CONFLICT
                     ? new AgentException(
@@ -123,7 +123,7 @@ final class CopySteps {
         }
     }
 
-    private KeyComparison copied(Contents contents) {
+    private KeyComparison copyAndVerify(Contents contents) {
         if (target.hasUnfinishedCopy()) {
             lines.say("Resuming an interrupted copy.");
         }

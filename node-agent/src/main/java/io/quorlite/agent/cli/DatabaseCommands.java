@@ -55,7 +55,7 @@ final class DatabaseCommands {
          */
         private void sayHowToOpen(String name) {
             err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
-                    + global.forThisNode());
+                    + global.dataDirOption());
             err().flush();
         }
     }
@@ -108,14 +108,14 @@ final class DatabaseCommands {
                     Transfer transfer =
                             new Transfer(source, ClusterDatabase.source(this, name, true), new ImportProgress(lines))) {
                 Map<String, Long> tables = transfer.contents();
-                lines.done("source", file + ", " + words(tables) + ", " + Sizes.format(Files.size(file)));
+                lines.done("source", file + ", " + summary(tables) + ", " + Sizes.format(Files.size(file)));
                 transfer.requireEmpty();
                 begun = true;
                 transfer.copy();
-                lines.done("copied", words(tables) + " to the database " + name);
+                lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
-                lines.done("compared", words(tables) + ": identical");
-                lines.say("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.forThisNode());
+                lines.done("compared", summary(tables) + ": identical");
+                lines.say("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption());
                 lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
                 return ExitCode.OK;
             } catch (AgentException e) {
@@ -129,17 +129,17 @@ final class DatabaseCommands {
          * Returns the import's error with a hint on how to drop the partly imported database. That database is not
          * dropped automatically, because other clients may have written to it.
          */
-        private AgentException unfinished(AgentException why) {
+        private AgentException unfinished(AgentException cause) {
             return new AgentException(
-                    why.exitCode(),
-                    why.code(),
-                    String.valueOf(why.getMessage()),
-                    (why.hint().isEmpty() ? "" : why.hint() + "\n")
+                    cause.exitCode(),
+                    cause.code(),
+                    String.valueOf(cause.getMessage()),
+                    (cause.hint().isEmpty() ? "" : cause.hint() + "\n")
                             + "The partly imported database was kept. To delete it:  node-agent sql drop " + name
-                            + global.forThisNode());
+                            + global.dataDirOption());
         }
 
-        private static String words(Map<String, Long> tables) {
+        private static String summary(Map<String, Long> tables) {
             long rows = tables.values().stream().mapToLong(Long::longValue).sum();
             return String.format(
                     Locale.ROOT,

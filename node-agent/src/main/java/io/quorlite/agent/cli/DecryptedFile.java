@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class DecryptedFile implements AutoCloseable {
     private final Path file;
     // the temporary directory of the decrypted copy; null if the backup is not encrypted
-    private final @Nullable Path made;
+    private final @Nullable Path temporaryDirectory;
 
-    private DecryptedFile(Path file, @Nullable Path made) {
+    private DecryptedFile(Path file, @Nullable Path temporaryDirectory) {
         this.file = file;
-        this.made = made;
+        this.temporaryDirectory = temporaryDirectory;
     }
 
     /**
@@ -50,10 +50,10 @@ final class DecryptedFile implements AutoCloseable {
                 new DecryptedFile(directory.resolve(Objects.requireNonNull(file.getFileName())), directory);
         // deleteOnExit runs in reverse order, so the file is deleted before its directory
         decrypted.file.toFile().deleteOnExit();
-        boolean whole = false;
+        boolean succeeded = false;
         try {
             EncryptedBackup.decrypt(file, decrypted.file, passphrase);
-            whole = true;
+            succeeded = true;
             return decrypted;
         } catch (WrongPassphraseException e) {
             throw new AgentException(
@@ -64,7 +64,7 @@ final class DecryptedFile implements AutoCloseable {
         } catch (DamagedBackupException e) {
             throw BackupCommand.corrupt(file, e);
         } finally {
-            if (!whole) {
+            if (!succeeded) {
                 decrypted.close();
             }
         }
@@ -76,9 +76,9 @@ final class DecryptedFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (made != null) {
+        if (temporaryDirectory != null) {
             Files.deleteIfExists(file);
-            Files.deleteIfExists(made);
+            Files.deleteIfExists(temporaryDirectory);
         }
     }
 }

@@ -70,7 +70,7 @@ final class DefragCommand extends AgentCommand {
         Duration between = DurationText.parse("--pause", pause, "s");
         AdminClient node = AdminClients.open(this);
         ProgressLines progress = new ProgressLines(this);
-        List<Member> members = cluster ? all(node, progress, between) : List.of(one(node, null, progress));
+        List<Member> members = cluster ? defragmentAll(node, progress, between) : List.of(defragmentMember(node, null, progress));
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
@@ -83,7 +83,7 @@ final class DefragCommand extends AgentCommand {
         return complete ? ExitCode.OK : ExitCode.DEGRADED;
     }
 
-    private List<Member> all(AdminClient node, ProgressLines progress, Duration between) throws InterruptedException {
+    private List<Member> defragmentAll(AdminClient node, ProgressLines progress, Duration between) throws InterruptedException {
         List<Member> done = new ArrayList<>();
         Set<String> seen = new HashSet<>();
         boolean worked = false;
@@ -108,7 +108,7 @@ final class DefragCommand extends AgentCommand {
                 continue;
             }
             try {
-                done.add(one(node, member, progress));
+                done.add(defragmentMember(node, member, progress));
                 worked = true;
             } catch (AgentException e) {
                 // a member whose version lacks defragmentation did no work, so no pause is needed
@@ -143,25 +143,25 @@ final class DefragCommand extends AgentCommand {
      *
      * @param member the member, or null for the node that the command is connected to
      */
-    private Member one(AdminClient node, @Nullable MemberStatus member, ProgressLines progress) {
+    private Member defragmentMember(AdminClient node, @Nullable MemberStatus member, ProgressLines progress) {
         long endNanos = System.nanoTime() + timeout(LIMIT).toNanos();
         long before = -1;
         while (true) {
             long left = TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime());
-            DefragRequest wish = new DefragRequest(
+            DefragRequest request = new DefragRequest(
                     member == null ? null : member.id(), Math.max(1, Math.min(left, STEP.toSeconds())));
-            DefragResult given = Json.read(node.call("POST", DefragRoute.PATH, wish, STEP_TIMEOUT), DefragResult.class);
-            before = before < 0 ? given.bytesBefore() : before;
-            if (given.complete() || System.nanoTime() - endNanos >= 0) {
-                String error = given.complete() ? null : "timed out before all unused space was reclaimed";
+            DefragResult result = Json.read(node.call("POST", DefragRoute.PATH, request, STEP_TIMEOUT), DefragResult.class);
+            before = before < 0 ? result.bytesBefore() : before;
+            if (result.complete() || System.nanoTime() - endNanos >= 0) {
+                String error = result.complete() ? null : "timed out before all unused space was reclaimed";
                 return report(
-                        new Member(given.member(), before, given.bytesAfter(), given.complete(), error), progress);
+                        new Member(result.member(), before, result.bytesAfter(), result.complete(), error), progress);
             }
-            String sizes = Sizes.format(before) + ", now " + Sizes.format(given.bytesAfter());
+            String sizes = Sizes.format(before) + ", now " + Sizes.format(result.bytesAfter());
             progress.inProgress(
-                    given.member(),
-                    "defragmenting " + given.member() + ": was " + sizes,
-                    before - given.bytesAfter(),
+                    result.member(),
+                    "defragmenting " + result.member() + ": was " + sizes,
+                    before - result.bytesAfter(),
                     before);
         }
     }

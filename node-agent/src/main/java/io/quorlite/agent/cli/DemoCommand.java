@@ -155,15 +155,15 @@ final class DemoCommand extends AgentCommand {
             String nodes = cluster.nodes().stream()
                     .map(node -> node.name() + state(node, leader))
                     .collect(Collectors.joining(", "));
-            DemoWorkload.Stats figures = writes.stats();
+            DemoWorkload.Stats stats = writes.stats();
             String text = String.format(
                     Locale.ROOT,
                     "%s; %.0f writes/s, %.1f ms each, %,d total",
                     nodes,
-                    figures.perSecond(),
-                    figures.millis(),
-                    figures.total());
-            progress.inProgress("writes", text, figures.total(), 0);
+                    stats.perSecond(),
+                    stats.millis(),
+                    stats.total());
+            progress.inProgress("writes", text, stats.total(), 0);
         }
 
         private static String state(DemoNode node, String leader) {

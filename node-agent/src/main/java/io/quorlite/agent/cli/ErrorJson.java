@@ -10,13 +10,13 @@ import io.quorlite.agent.refusal.AgentException;
 final class ErrorJson {
     private ErrorJson() {}
 
-    static String of(AgentException refusal) {
-        JsonObject whole = new JsonObject();
-        whole.addProperty("apiVersion", Configuration.API_VERSION);
-        Json.tree(ErrorReply.of(refusal))
+    static String of(AgentException error) {
+        JsonObject json = new JsonObject();
+        json.addProperty("apiVersion", Configuration.API_VERSION);
+        Json.tree(ErrorReply.of(error))
                 .getAsJsonObject()
                 .entrySet()
-                .forEach(entry -> whole.add(entry.getKey(), entry.getValue()));
-        return Json.write(whole);
+                .forEach(entry -> json.add(entry.getKey(), entry.getValue()));
+        return Json.write(json);
     }
 }

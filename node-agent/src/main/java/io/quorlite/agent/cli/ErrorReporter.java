@@ -14,23 +14,23 @@ final class ErrorReporter {
     /**
      * Prints the failure and returns the exit code.
      *
-     * @param newcomer whether the failed command is {@code join}, in which case this host has no node yet that
+     * @param joining whether the failed command is {@code join}, in which case this host has no node yet that
      *     suggested commands could address
      */
-    static int report(Exception failure, GlobalOptions options, boolean newcomer, PrintWriter err) {
+    static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
         AgentException plain = ErrorTranslator.toAgentException(failure);
-        AgentException refusal = new AgentException(
+        AgentException error = new AgentException(
                 plain.exitCode(),
                 plain.code(),
-                SuggestedCommands.withNodeOptions(String.valueOf(plain.getMessage()), options, newcomer),
-                SuggestedCommands.withNodeOptions(plain.hint(), options, newcomer));
+                SuggestedCommands.withNodeOptions(String.valueOf(plain.getMessage()), options, joining),
+                SuggestedCommands.withNodeOptions(plain.hint(), options, joining));
         if (options.output.isMachine()) {
-            err.println(ErrorJson.of(refusal));
+            err.println(ErrorJson.of(error));
         } else if (AgentLogging.isStructured()) {
             // a running node's stderr is its JSON log, which must contain no plain text
-            AgentLogging.logFatal(refusal, failure);
+            AgentLogging.logFatal(error, failure);
         } else {
-            err.println(refusal.text());
+            err.println(error.text());
             if (options.verbose.length > 0) {
                 StringWriter stack = new StringWriter();
                 failure.printStackTrace(new PrintWriter(stack));
@@ -38,6 +38,6 @@ final class ErrorReporter {
             }
         }
         err.flush();
-        return refusal.exitCode() == ExitCode.OK ? 1 : refusal.exitCode().number();
+        return error.exitCode() == ExitCode.OK ? 1 : error.exitCode().number();
     }
 }

@@ -68,7 +68,7 @@ final class EventsCommand extends GroupCommand {
                 show(steps(node, all, progress), progress);
                 return ExitCode.OK;
             }
-            EventsCleanupRequest wish = all;
+            EventsCleanupRequest request = all;
             if (!global.yes) {
                 EventsCleanupRequest listing =
                         new EventsCleanupRequest(true, all.minTTLToKeepSeconds(), namespace, prefix, null, null);
@@ -77,11 +77,11 @@ final class EventsCommand extends GroupCommand {
                     show(listed, progress);
                     return ExitCode.OK;
                 }
-                Confirmation.ask(this, "Delete " + listed.words() + "?");
+                Confirmation.ask(this, "Delete " + listed.summary() + "?");
                 // delete only events up to the revision of the listing that the user confirmed
-                wish = all.after(listed.revision, null);
+                request = all.after(listed.revision, null);
             }
-            show(steps(node, wish, progress), progress);
+            show(steps(node, request, progress), progress);
             return ExitCode.OK;
         }
 
@@ -98,18 +98,18 @@ final class EventsCommand extends GroupCommand {
          */
         private Events steps(AdminClient node, EventsCleanupRequest first, ProgressLines progress) {
             Events events = new Events();
-            EventsCleanupRequest wish = first;
+            EventsCleanupRequest request = first;
             while (true) {
-                String reply = node.call("POST", EventsCleanup.PATH, wish, timeout(LIMIT));
+                String reply = node.call("POST", EventsCleanup.PATH, request, timeout(LIMIT));
                 EventsStep step = Json.read(reply, EventsStep.class);
                 events.add(step);
                 if (step.next() == null) {
                     progress.endLine();
                     return events;
                 }
-                String done = wish.dryRun() ? "found " : "deleted ";
-                progress.inProgress("events", done + events.words(), events.all.size(), 0);
-                wish = wish.after(wish.upToRevision() == null ? step.revision() : wish.upToRevision(), step.next());
+                String done = request.dryRun() ? "found " : "deleted ";
+                progress.inProgress("events", done + events.summary(), events.all.size(), 0);
+                request = request.after(request.upToRevision() == null ? step.revision() : request.upToRevision(), step.next());
             }
         }
 
@@ -122,7 +122,7 @@ final class EventsCommand extends GroupCommand {
                 out().println("No matching events found.");
             } else {
                 out().print(events.byNamespace());
-                out().println((dryRun ? "Would delete " : "Deleted ") + events.words() + (dryRun ? ", such as" : "."));
+                out().println((dryRun ? "Would delete " : "Deleted ") + events.summary() + (dryRun ? ", such as" : "."));
                 if (dryRun) {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {
@@ -155,7 +155,7 @@ final class EventsCommand extends GroupCommand {
             bytes += step.events().stream().mapToLong(EventsStep.Event::bytes).sum();
         }
 
-        String words() {
+        String summary() {
             return all.size() + (all.size() == 1 ? " event (" : " events (") + Sizes.format(bytes) + ")";
         }
 

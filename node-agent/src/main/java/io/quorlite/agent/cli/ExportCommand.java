@@ -46,7 +46,7 @@ final class ExportCommand extends AgentCommand {
     boolean dryRun;
 
     @Option(names = "--target-cacert", paramLabel = "FILE", description = "The CA certificate of the target etcd.")
-    @Nullable Path authority;
+    @Nullable Path caCertificate;
 
     @Option(names = "--target-cert", paramLabel = "FILE", description = "The client certificate for the target etcd.")
     @Nullable Path certificate;
@@ -69,7 +69,7 @@ final class ExportCommand extends AgentCommand {
     @Override
     ExitCode execute() throws IOException {
         ClientCredentials files = new ClientCredentials(
-                "--target-", authority, certificate, key, EtcdLogin.of("--target-", user, passwordFile));
+                "--target-", caCertificate, certificate, key, EtcdLogin.of("--target-", user, passwordFile));
         String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
         try (Source source = new EtcdSource(LocalEtcdEndpoint.open(here), keys);

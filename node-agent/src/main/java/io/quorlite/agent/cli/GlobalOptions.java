@@ -77,7 +77,7 @@ final class GlobalOptions {
      * Returns the user's {@code --data-dir} option, with a leading space, or an empty string if it was not given.
      * Callers append it to a command that they suggest in a message, so that the suggestion addresses the same node.
      */
-    String forThisNode() {
+    String dataDirOption() {
         return dataDirectory == null ? "" : " --data-dir " + SuggestedCommands.quoted(dataDirectory.toString());
     }
 }

@@ -48,7 +48,7 @@ final class ImportCommand extends AgentCommand {
     boolean dryRun;
 
     @Option(names = "--source-cacert", paramLabel = "FILE", description = "The CA certificate of the source.")
-    @Nullable Path authority;
+    @Nullable Path caCertificate;
 
     @Option(names = "--source-cert", paramLabel = "FILE", description = "The client certificate for the source.")
     @Nullable Path certificate;
@@ -71,7 +71,7 @@ final class ImportCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         ClientCredentials files = new ClientCredentials(
-                "--source-", authority, certificate, key, EtcdLogin.of("--source-", user, passwordFile));
+                "--source-", caCertificate, certificate, key, EtcdLogin.of("--source-", user, passwordFile));
         String here = LocalEtcdEndpoint.address(this);
         Bytes keys = Bytes.utf8(prefix);
         try (CopyTarget target = CopyTarget.empty(LocalEtcdEndpoint.open(here), keys);
@@ -116,8 +116,8 @@ final class ImportCommand extends AgentCommand {
         if (behind > 0) {
             long bump = behind + BackupFile.REVISIONS_SKIPPED;
             boolean clockSuffices = comparison.revision() < BackupFile.REVISIONS_SKIPPED;
-            steps.say("    node-agent backup create -f moved.db" + global.forThisNode());
-            steps.say("    node-agent restore moved.db --yes" + global.forThisNode()
+            steps.say("    node-agent backup create -f moved.db" + global.dataDirOption());
+            steps.say("    node-agent restore moved.db --yes" + global.dataDirOption()
                     + (clockSuffices ? "" : " --bump-revision " + bump));
         }
     }

@@ -76,14 +76,14 @@ final class InPlaceMove {
      * {@code root}. The caller holds the data directory's lock.
      *
      * @param aside the subdirectory of {@code root} to create for the old files
-     * @param made the subdirectory of {@code root} with the new files; null to leave {@code root} empty
+     * @param staging the subdirectory of {@code root} with the new files; null to leave {@code root} empty
      */
-    static void run(Path root, Path aside, @Nullable Path made) throws IOException {
+    static void run(Path root, Path aside, @Nullable Path staging) throws IOException {
         write(
                 root,
                 OLD_OUT,
                 String.valueOf(aside.getFileName()),
-                made == null ? "" : String.valueOf(made.getFileName()));
+                staging == null ? "" : String.valueOf(staging.getFileName()));
         finish(root);
     }
 
@@ -106,17 +106,17 @@ final class InPlaceMove {
             moveEntries(root, aside);
             write(root, NEW_IN, journal.get(1), journal.get(2));
         }
-        Path made = root.resolve(journal.get(2));
-        if (!journal.get(2).isEmpty() && Files.exists(made)) {
-            moveEntries(made, root);
-            Files.deleteIfExists(made.resolve("lock"));
-            Files.delete(made);
+        Path staging = root.resolve(journal.get(2));
+        if (!journal.get(2).isEmpty() && Files.exists(staging)) {
+            moveEntries(staging, root);
+            Files.deleteIfExists(staging.resolve("lock"));
+            Files.delete(staging);
         }
         DurableFile.delete(root.resolve(JOURNAL));
     }
 
-    private static void write(Path root, String phase, String aside, String made) throws IOException {
-        DurableFile.replace(root.resolve(JOURNAL), phase + "\n" + aside + "\n" + made + "\n");
+    private static void write(Path root, String phase, String aside, String staging) throws IOException {
+        DurableFile.replace(root.resolve(JOURNAL), phase + "\n" + aside + "\n" + staging + "\n");
     }
 
     private static void moveEntries(Path from, Path to) throws IOException {

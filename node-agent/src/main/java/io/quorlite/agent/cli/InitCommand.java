@@ -63,7 +63,7 @@ final class InitCommand extends AgentCommand {
             new NodeStart(folder).requireOwner();
         }
         PkiDirectory pki = new PkiDirectory(folder.pki());
-        boolean certified = pki.hasNode() || pki.hasKeyEncryptionKey();
+        boolean hadCertificates = pki.hasNode() || pki.hasKeyEncryptionKey();
         NodeSetup setup = NodeSetup.of(folder, options.given(this));
         setup.confirmAddress(this);
         ProgressLines progress = new ProgressLines(this);
@@ -76,9 +76,9 @@ final class InitCommand extends AgentCommand {
             setup.write();
             status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         } catch (IOException | RuntimeException e) {
-            boolean runs = e instanceof AgentException refusal && refusal.code().equals("TIMEOUT");
-            if (!runs) {
-                rollBack(folder, certified);
+            boolean stillStarting = e instanceof AgentException error && error.code().equals("TIMEOUT");
+            if (!stillStarting) {
+                rollBack(folder, hadCertificates);
             }
             throw e;
         }
@@ -90,11 +90,11 @@ final class InitCommand extends AgentCommand {
      * Removes the files that a failed {@code init} created, so that it can be retried with or without
      * {@code --ca-cert}.
      *
-     * @param certified whether the node had certificates or keys before this {@code init}; if so, they are kept
+     * @param hadCertificates whether the node had certificates or keys before this {@code init}; if so, they are kept
      */
-    private static void rollBack(DataFolder folder, boolean certified) throws IOException {
+    private static void rollBack(DataFolder folder, boolean hadCertificates) throws IOException {
         ProvidedCa.delete(folder);
-        if (!certified) {
+        if (!hadCertificates) {
             new PkiDirectory(folder.pki()).clear();
         }
         Files.deleteIfExists(folder.config());
@@ -138,17 +138,17 @@ final class InitCommand extends AgentCommand {
             boolean kept,
             double seconds)
             throws IOException {
-        X509Certificate authority = caCertificate(folder);
+        X509Certificate ca = caCertificate(folder);
         if (kept) {
             progress.done("data kept", "revision " + status.revision());
         }
-        long years = Duration.between(Instant.now(), authority.getNotAfter().toInstant())
+        long years = Duration.between(Instant.now(), ca.getNotAfter().toInstant())
                         .plusHours(1)
                         .toDays()
                 / 365;
         progress.done(
                 caCertificate == null ? "cluster CA created" : "cluster CA taken over",
-                SpkiPin.of(authority).brief() + "  (valid " + years + " years)");
+                SpkiPin.of(ca).brief() + "  (valid " + years + " years)");
         String socket = "unix://" + folder.etcdSocket();
         String url = status.addresses().client().get(0);
         progress.done("node " + status.name() + " started", "etcd API " + socket + ", " + url);
@@ -159,14 +159,14 @@ final class InitCommand extends AgentCommand {
                         + " add-node%s",
                 id,
                 seconds,
-                global.forThisNode()));
+                global.dataDirOption()));
         progress.say("Point kube-apiserver at:  --etcd-servers=" + socket);
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");
         result.put("clusterId", status.clusterId());
         result.put("name", status.name());
         result.put("id", status.id());
-        result.put("caPin", SpkiPin.of(authority).toString());
+        result.put("caPin", SpkiPin.of(ca).toString());
         result.put("etcd", java.util.List.of(socket, url));
         result.put("seconds", String.format(Locale.ROOT, "%.1f", seconds));
         progress.result("NewCluster", result);

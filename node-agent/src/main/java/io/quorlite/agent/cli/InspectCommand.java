@@ -47,7 +47,7 @@ final class InspectCommand extends AgentCommand {
     private static final Duration CALL = Duration.ofSeconds(15);
     private static final int LOG_BYTES_MAX = 4 << 20;
     private static final int JOURNAL_LINES = 20_000;
-    private static final DateTimeFormatter IN_NAMES =
+    private static final DateTimeFormatter FILE_NAME_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private static final String CERTIFICATES = "certificates.json";
@@ -75,7 +75,7 @@ final class InspectCommand extends AgentCommand {
     @Override
     ExitCode execute() throws Exception {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        String name = "node-agent-" + IN_NAMES.format(now);
+        String name = "node-agent-" + FILE_NAME_FORMAT.format(now);
         Path target = NewFile.at(file, name + ".tar.gz");
         boolean here = global.endpoint == null || global.dataDirectory != null;
         if (here) {
@@ -127,9 +127,9 @@ final class InspectCommand extends AgentCommand {
      * @param plain whether the node runs without TLS and so has no certificates
      */
     private void addApiResponses(SupportBundle bundle, AdminClient node, boolean plain) throws InterruptedException {
-        for (Map.Entry<String, String> answer : API_PATHS.entrySet()) {
-            if (!plain || !answer.getKey().equals(CERTIFICATES)) {
-                bundle.add(answer.getKey(), () -> node.call("GET", answer.getValue(), null, timeout(CALL)));
+        for (Map.Entry<String, String> fileAndPath : API_PATHS.entrySet()) {
+            if (!plain || !fileAndPath.getKey().equals(CERTIFICATES)) {
+                bundle.add(fileAndPath.getKey(), () -> node.call("GET", fileAndPath.getValue(), null, timeout(CALL)));
             }
         }
     }

@@ -122,8 +122,8 @@ final class JoinCommand extends AgentCommand {
         }
 
         // Existing data stays in place until the cluster has admitted this node.
-        DataFolder made = replaces ? OldData.stagingFolder(folder) : folder;
-        NodeSetup setup = NodeSetup.of(made, options.given(this));
+        DataFolder staging = replaces ? OldData.stagingFolder(folder) : folder;
+        NodeSetup setup = NodeSetup.of(staging, options.given(this));
         setup.confirmAddress(this);
         progress.done("host checks", HostChecks.summary(setup.checkHost()));
         if (dryRun) {
@@ -134,11 +134,11 @@ final class JoinCommand extends AgentCommand {
         }
         Duration limit = timeout(LIMIT);
         long deadlineNanos = startNanos + limit.toNanos();
-        Optional<PeerAddress> contact = obtainGrant(made, setup, parsed, limit, progress);
+        Optional<PeerAddress> contact = obtainGrant(staging, setup, parsed, limit, progress);
         if (replaces) {
-            Path aside = OldData.replace(folder, made);
+            Path aside = OldData.replace(folder, staging);
             progress.done("old data moved", "to " + aside);
-            progress.say("  to restore the old data: node-agent reset --force" + global.forThisNode() + ", then "
+            progress.say("  to restore the old data: node-agent reset --force" + global.dataDirOption() + ", then "
                     + OldData.undoCommand(folder, aside));
         }
         if (noStart) {
@@ -149,7 +149,7 @@ final class JoinCommand extends AgentCommand {
         if (wait == Wait.NONE) {
             progress.say(setup.name()
                     + " has started and continues to join in the background; check the progress: node-agent status"
-                    + global.forThisNode());
+                    + global.dataDirOption());
             progress.result("JoinUnderWay", Map.of("type", "result", "name", setup.name()));
             return ExitCode.OK;
         }
@@ -215,13 +215,13 @@ final class JoinCommand extends AgentCommand {
         setup.write();
         try (NodeSecurity security = NodeSecurity.open(pki, InstantSource.system())) {
             grant.store(security, keys);
-            Duration life = security.certificate()
+            Duration validity = security.certificate()
                     .map(own ->
                             Duration.between(Instant.now(), own.getNotAfter().toInstant()))
                     .orElse(Duration.ZERO);
             progress.done(
                     "certificate issued for " + setup.name() + " (expires in "
-                            + DurationText.format(life.plusSeconds(60)) + ", renews itself)",
+                            + DurationText.format(validity.plusSeconds(60)) + ", renews itself)",
                     "");
         }
         return Optional.ofNullable(reached.get());

@@ -154,11 +154,11 @@ final class JoiningNode {
     }
 
     private void show(@Nullable ClusterStatus cluster, @Nullable MemberStatus self) throws IOException {
-        SnapshotProgress copy = SnapshotProgress.in(folder.root().resolve("staging"));
-        if (cluster == null || self == null || copy.bytes() > 0) {
-            if (copy.bytes() > 0) {
+        SnapshotProgress snapshot = SnapshotProgress.in(folder.root().resolve("staging"));
+        if (cluster == null || self == null || snapshot.bytes() > 0) {
+            if (snapshot.bytes() > 0) {
                 progress.inProgress(
-                        "snapshot", copying(copy.bytes(), copy.totalBytes()), copy.bytes(), copy.totalBytes());
+                        "snapshot", copying(snapshot.bytes(), snapshot.totalBytes()), snapshot.bytes(), snapshot.totalBytes());
             } else {
                 progress.inProgress("waiting", "waiting for the cluster's data", 0, 0);
             }
@@ -232,8 +232,8 @@ final class JoiningNode {
     private void rollBack(@Nullable PeerAddress contact, String why) throws IOException, InterruptedException {
         progress.endLine();
         String id = JoinTicket.read(folder).map(JoinTicket::memberId).orElse("");
-        boolean takenBack = removeFromCluster(contact, id);
-        if (!takenBack) {
+        boolean removed = removeFromCluster(contact, id);
+        if (!removed) {
             throw new AgentException(
                     ExitCode.TIMEOUT,
                     "OUTCOME_UNKNOWN",

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySources {
     /** The default timeout of one admin API request for a page of keys. */
-    private static final Duration PAGE = Duration.ofSeconds(60);
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private KeySources() {}
 
     static KeySource ofNode(AgentCommand command, String prefix) throws IOException {
         AdminClient node = AdminClients.open(command);
-        NodeKeys keys = new NodeKeys(node, prefix, command.timeout(PAGE));
+        NodeKeys keys = new NodeKeys(node, prefix, command.timeout(PAGE_TIMEOUT));
         try {
             keys.extent();
             return keys;
@@ -61,9 +61,9 @@ final class KeySources {
         DataFolder folder = command.folder();
         String[] log = new String[1];
         KeySource keys = throughCopy(
-                copies -> {
+                copyDirectory -> {
                     try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-                        stopped.saveRollbackCopy(copies);
+                        stopped.saveRollbackCopy(copyDirectory);
                         log[0] = unappliedEntriesNote(stopped);
                     } catch (DirectoryInUseException e) {
                         throw new AgentException(
@@ -72,7 +72,7 @@ final class KeySources {
                                 "The node is running, starting or stopping: " + e.getMessage() + ".",
                                 "Omit --stopped to query the running node, or retry after it has stopped.");
                     }
-                    return copies.resolve("quorlite.db");
+                    return copyDirectory.resolve("quorlite.db");
                 },
                 prefix);
         command.err()
@@ -108,8 +108,8 @@ final class KeySources {
         try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
             if (EtcdSnapshot.isEtcdSnapshot(decrypted.file())) {
                 return throughCopy(
-                        copies -> {
-                            Path backup = copies.resolve("snapshot.db");
+                        copyDirectory -> {
+                            Path backup = copyDirectory.resolve("snapshot.db");
                             var unused = EtcdSnapshot.toBackup(decrypted.file(), backup);
                             return backup;
                         },
@@ -132,9 +132,9 @@ final class KeySources {
     }
 
     private static KeySource throughCopy(Copy copy, String prefix) throws IOException {
-        ScratchSpace room = ScratchSpace.ofSqlite(System.getenv());
-        room.require();
-        try (CopyDirectory directory = CopyDirectory.in(room.directory())) {
+        ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
+        scratchSpace.require();
+        try (CopyDirectory directory = CopyDirectory.in(scratchSpace.directory())) {
             return FileKeys.open(copy.into(directory.path()), KeyText.parse(prefix));
         }
     }

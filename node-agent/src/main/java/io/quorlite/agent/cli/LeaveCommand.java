@@ -37,7 +37,7 @@ final class LeaveCommand extends AgentCommand {
                     ExitCode.REFUSED_UNSAFE,
                     "ONLY_COPY",
                     "This node holds the only copy of the data; leaving would delete the cluster. To wipe it:"
-                            + " node-agent reset" + global.forThisNode(),
+                            + " node-agent reset" + global.dataDirOption(),
                     "");
         }
         Confirmation.ask(this, "Permanently remove " + self.name() + " from the cluster?");
@@ -72,7 +72,7 @@ final class LeaveCommand extends AgentCommand {
         } else if (global.output != OutputForm.QUIET) {
             out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
                     + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
-                    + global.forThisNode());
+                    + global.dataDirOption());
         }
     }
 }

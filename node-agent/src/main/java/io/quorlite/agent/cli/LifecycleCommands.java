@@ -103,10 +103,10 @@ final class LifecycleCommands {
         }
         ProcessHandle process = running.get();
         requireOwn(process);
-        String objection = objection(AdminClients.local(command));
-        if (!objection.isEmpty()) {
+        String quorumWarning = quorumWarning(AdminClients.local(command));
+        if (!quorumWarning.isEmpty()) {
             Confirmation.warn(
-                    command, objection, "The cluster will not accept writes until this node is back. Stop it?");
+                    command, quorumWarning, "The cluster will not accept writes until this node is back. Stop it?");
         }
         long startNanos = System.nanoTime();
         Optional<InstalledService> service = InstalledService.of(command.folder());
@@ -156,7 +156,7 @@ final class LifecycleCommands {
      * Asks the cluster whether stopping this node would cost it its quorum, and returns the resulting warning. Returns
      * an empty string if the stop is safe, there is no leader, or the request fails.
      */
-    private static String objection(AdminClient client) {
+    private static String quorumWarning(AdminClient client) {
         try {
             NodeStatus self = client.get("/v1/node", NodeStatus.class, STOP_CHECK_TIMEOUT);
             return self.leaderId() == null

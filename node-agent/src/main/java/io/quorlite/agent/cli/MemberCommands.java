@@ -28,7 +28,7 @@ final class MemberCommands {
 
     record Leader(String from, String leader) {}
 
-    private abstract static class OnMember extends AgentCommand {
+    private abstract static class MemberCommand extends AgentCommand {
         Result call(String method, String node, String path, @Nullable Object body) {
             return Json.read(
                     AdminClients.open(this).call(method, path(node) + path, body, timeout(LIMIT)), Result.class);
@@ -60,7 +60,7 @@ final class MemberCommands {
             name = "remove-node",
             description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops,"
                     + " and its data directory is kept.")
-    static final class RemoveNode extends OnMember {
+    static final class RemoveNode extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
@@ -77,7 +77,7 @@ final class MemberCommands {
     }
 
     @Command(name = "promote", description = "Promotes a node to voter and pins it to that role.")
-    static final class Promote extends OnMember {
+    static final class Promote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
@@ -92,7 +92,7 @@ final class MemberCommands {
     }
 
     @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role.")
-    static final class Demote extends OnMember {
+    static final class Demote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
@@ -113,7 +113,7 @@ final class MemberCommands {
         }
     }
 
-    private static ExitCode changed(OnMember command, Result result, boolean auto, String role) {
+    private static ExitCode changed(MemberCommand command, Result result, boolean auto, String role) {
         if (result.state().equals("pending")) {
             throw new AgentException(
                     ExitCode.TIMEOUT,
@@ -132,7 +132,7 @@ final class MemberCommands {
     }
 
     @Command(name = "move-leader", description = "Transfers leadership to another node.")
-    static final class MoveLeader extends OnMember {
+    static final class MoveLeader extends MemberCommand {
         @Parameters(
                 index = "0",
                 arity = "0..1",
@@ -163,7 +163,7 @@ final class MemberCommands {
             name = "drain",
             description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but"
                     + " continues to replicate.")
-    static final class Drain extends OnMember {
+    static final class Drain extends MemberCommand {
         @Parameters(
                 index = "0",
                 arity = "0..1",
@@ -190,7 +190,7 @@ final class MemberCommands {
     }
 
     @Command(name = "undrain", description = "Allows a drained node to become a voter again.")
-    static final class Undrain extends OnMember {
+    static final class Undrain extends MemberCommand {
         @Parameters(
                 index = "0",
                 arity = "0..1",
@@ -210,7 +210,7 @@ final class MemberCommands {
             name = "weight",
             description = "Sets a node's weight. If two nodes are candidates for a role, the one with the lower"
                     + " weight is preferred.")
-    static final class Weight extends OnMember {
+    static final class Weight extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 

@@ -63,7 +63,7 @@ final class NodeAgent {
             new Sub("help", HelpCommand.class));
 
     /** The commands that describe other commands and so need the complete parser. */
-    private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "docs");
+    private static final Set<String> NEED_ALL_SUBCOMMANDS = Set.of("help", "completion", "docs");
 
     private record Sub(String name, Class<?> type) {}
 
@@ -71,11 +71,11 @@ final class NodeAgent {
      * Creates the picocli parser for a command line whose first argument is {@code word}. If that argument names a
      * subcommand, only that subcommand is registered, because introspecting all of them would add 200 ms to startup.
      */
-    static CommandLine parser(String word) {
+    static CommandLine parser(String firstArgument) {
         CommandLine parser = new CommandLine(new NodeAgent());
-        boolean narrow = !ABOUT_ALL.contains(word) && isCommand(word);
+        boolean narrow = !NEED_ALL_SUBCOMMANDS.contains(firstArgument) && isCommand(firstArgument);
         for (Sub sub : COMMANDS) {
-            if (!narrow || sub.name.equals(word)) {
+            if (!narrow || sub.name.equals(firstArgument)) {
                 parser.addSubcommand(sub.name, sub.type);
             }
         }
@@ -87,8 +87,8 @@ final class NodeAgent {
         return parser;
     }
 
-    static boolean isCommand(String word) {
-        return COMMANDS.stream().anyMatch(sub -> sub.name.equals(word));
+    static boolean isCommand(String firstArgument) {
+        return COMMANDS.stream().anyMatch(sub -> sub.name.equals(firstArgument));
     }
 
     /**

@@ -66,8 +66,8 @@ final class OldData {
      * @throws AgentException if a node is running, unless that node is still joining and {@code reset} is false
      */
     static void requireStopped(DataFolder folder, boolean reset) throws IOException {
-        boolean runs = new BackgroundProcess(folder).process().isPresent();
-        if (runs && (reset || !isUnfinishedJoin(folder))) {
+        boolean running = new BackgroundProcess(folder).process().isPresent();
+        if (running && (reset || !isUnfinishedJoin(folder))) {
             throw new AgentException(
                     ExitCode.CONFLICT,
                     "RUNS",
@@ -114,7 +114,7 @@ final class OldData {
      */
     static void finishInPlace(DataFolder folder) throws IOException {
         if (InPlaceMove.isInterrupted(folder.root())) {
-            try (DirectoryLock alone = lock(folder)) {
+            try (DirectoryLock directoryLock = lock(folder)) {
                 InPlaceMove.finish(folder.root());
             }
         }
@@ -124,13 +124,13 @@ final class OldData {
      * Moves the data directory aside, renames the staging directory {@code made} to take its path, and returns the old
      * data's new location. If that second rename fails, the old directory is moved back.
      */
-    static Path replace(DataFolder folder, DataFolder made) throws IOException {
+    static Path replace(DataFolder folder, DataFolder staging) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
-            return moveInPlace(folder, made.root());
+            return moveInPlace(folder, staging.root());
         }
         Path aside = moveAside(folder);
         try {
-            DurableFile.rename(made.root(), folder.root());
+            DurableFile.rename(staging.root(), folder.root());
             return aside;
         } catch (IOException e) {
             if (Files.notExists(folder.root())) {
@@ -145,9 +145,9 @@ final class OldData {
      * staging directory to the data directory's path. Does nothing otherwise.
      */
     static void finishReplacing(DataFolder folder) throws IOException {
-        DataFolder made = stagingFolder(folder);
-        if (Files.notExists(folder.root()) && JoinTicket.read(made).isPresent()) {
-            Files.move(made.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
+        DataFolder staging = stagingFolder(folder);
+        if (Files.notExists(folder.root()) && JoinTicket.read(staging).isPresent()) {
+            Files.move(staging.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
@@ -169,7 +169,7 @@ final class OldData {
             return moveInPlace(folder, null);
         }
         Path aside = unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
-        try (DirectoryLock alone = lock(folder)) {
+        try (DirectoryLock directoryLock = lock(folder)) {
             return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new AgentException(
@@ -180,10 +180,10 @@ final class OldData {
         }
     }
 
-    private static Path moveInPlace(DataFolder folder, @Nullable Path made) throws IOException {
+    private static Path moveInPlace(DataFolder folder, @Nullable Path staging) throws IOException {
         Path aside = unused(folder.root().resolve("old-"));
-        try (DirectoryLock alone = lock(folder)) {
-            InPlaceMove.run(folder.root(), aside, made);
+        try (DirectoryLock directoryLock = lock(folder)) {
+            InPlaceMove.run(folder.root(), aside, staging);
         }
         return aside;
     }

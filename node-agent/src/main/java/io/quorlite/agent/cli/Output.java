@@ -26,11 +26,11 @@ final class Output {
      * @param kind the value of the {@code kind} field, unless {@code value} has its own
      */
     static void machine(PrintWriter out, OutputForm form, String kind, Object value) {
-        JsonObject whole = new JsonObject();
-        whole.addProperty("apiVersion", Configuration.API_VERSION);
-        whole.addProperty("kind", kind);
-        Json.tree(value).getAsJsonObject().entrySet().forEach(entry -> whole.add(entry.getKey(), entry.getValue()));
-        out.println(machine(form, whole).stripTrailing());
+        JsonObject json = new JsonObject();
+        json.addProperty("apiVersion", Configuration.API_VERSION);
+        json.addProperty("kind", kind);
+        Json.tree(value).getAsJsonObject().entrySet().forEach(entry -> json.add(entry.getKey(), entry.getValue()));
+        out.println(machine(form, json).stripTrailing());
     }
 
     /** Writes a node's JSON response in the requested format. */

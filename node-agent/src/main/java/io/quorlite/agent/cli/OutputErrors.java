@@ -29,9 +29,9 @@ final class OutputErrors {
      *
      * @throws AgentException if the output is anything else, such as a file on a full disk
      */
-    static void requireReader() {
+    static void throwUnlessBrokenPipe() {
         if (!isPipeOrSocket(OUTPUT)) {
-            throw refusal(probeError());
+            throw toException(probeError());
         }
     }
 
@@ -58,7 +58,7 @@ final class OutputErrors {
         }
     }
 
-    static AgentException refusal(String reason) {
+    static AgentException toException(String reason) {
         boolean full =
                 // an empty reason means that the repeated write succeeded: assume that the disk was briefly full
                 reason.isEmpty() || DiskFullException.isBehind(new IOException(reason));

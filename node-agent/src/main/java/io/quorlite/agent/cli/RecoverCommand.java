@@ -159,7 +159,7 @@ final class RecoverCommand extends GroupCommand {
                         ExitCode.REFUSED_UNSAFE,
                         "NOT_ACCEPTED",
                         "Nothing was changed.",
-                        "To proceed: node-agent recover force-single --i-accept-data-loss" + global.forThisNode());
+                        "To proceed: node-agent recover force-single --i-accept-data-loss" + global.dataDirOption());
             }
             if (folder.isInitialised()) {
                 // check first, so that nothing is changed if this user cannot start the node afterwards
@@ -187,7 +187,7 @@ final class RecoverCommand extends GroupCommand {
         private void requireOthersStopped(DataFolder folder, LogPosition position, ProgressLines progress) {
             for (Member member : position.members()) {
                 if (member.id() != position.memberId()) {
-                    NodeStatus status = ask(folder, member);
+                    NodeStatus status = fetchStatus(folder, member);
                     if (status == null) {
                         progress.done(member.name(), "not reachable");
                     } else if (status.ready()) {
@@ -211,7 +211,7 @@ final class RecoverCommand extends GroupCommand {
             }
         }
 
-        private static @Nullable NodeStatus ask(DataFolder folder, Member member) {
+        private static @Nullable NodeStatus fetchStatus(DataFolder folder, Member member) {
             if (!Files.exists(folder.pki().resolve("node.crt"))) {
                 return null; // a plaintext cluster has no admin port
             }
@@ -232,13 +232,13 @@ final class RecoverCommand extends GroupCommand {
          * Refuses the recovery if a member whose status request failed may still be running: it responded with an
          * error, for example about an expired certificate, or its Raft port accepts connections.
          */
-        private static void requireDown(Member member, AgentException answer) {
-            if (answer.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
+        private static void requireDown(Member member, AgentException error) {
+            if (error.exitCode() != ExitCode.UNREACHABLE || listens(member.peerAddress())) {
                 throw new AgentException(
                         ExitCode.REFUSED_UNSAFE,
                         "REPLICA_RUNS",
                         "Refused: a process is listening at the address of " + member.name()
-                                + ", but its status cannot be queried: " + answer.getMessage()
+                                + ", but its status cannot be queried: " + error.getMessage()
                                 + ". Stop that node, and pass its log position with --position (or its data directory with"
                                 + " --compare).",
                         "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
@@ -246,10 +246,10 @@ final class RecoverCommand extends GroupCommand {
             }
         }
 
-        private static String warning(LogEnd own, List<String> unseen) {
-            String lost = unseen.isEmpty()
+        private static String warning(LogEnd own, List<String> notCompared) {
+            String lost = notCompared.isEmpty()
                     ? "All replicas were compared, and none is more up to date than " + own.name() + "."
-                    : "Not compared: " + String.join(", ", unseen)
+                    : "Not compared: " + String.join(", ", notCompared)
                             + ". Acknowledged writes that exist only on those nodes will be lost.";
             return lost + "\n" + own.name() + " becomes the only member of a new cluster, with all " + own.lastIndex()
                     + " entries of its Raft log." + uncommittedNote(own);
@@ -284,7 +284,7 @@ final class RecoverCommand extends GroupCommand {
             if (folder.isInitialised()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
                 progress.done("node " + own.name() + " started", "revision " + status.revision());
-                progress.say("To add each other node again, run here: node-agent add-node" + global.forThisNode()
+                progress.say("To add each other node again, run here: node-agent add-node" + global.dataDirOption()
                         + "; then: " + Suggestion.on("that node", "join --reset <token>"));
                 progress.say("Clients over TCP need the new certificate in "
                         + folder.pki().resolve("client.crt"));

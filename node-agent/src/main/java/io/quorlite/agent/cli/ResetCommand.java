@@ -74,7 +74,7 @@ final class ResetCommand extends AgentCommand {
                     ExitCode.REFUSED_UNSAFE,
                     "MEMBER",
                     "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage()
-                            + ". Stop it first: node-agent stop" + global.forThisNode() + ". To override: --force",
+                            + ". Stop it first: node-agent stop" + global.dataDirOption() + ". To override: --force",
                     "");
         }
         if (cluster.members().size() > 1) {
@@ -83,7 +83,7 @@ final class ResetCommand extends AgentCommand {
                     "MEMBER",
                     "Refused: this node is one of " + cluster.members().size()
                             + " members, and a reset would not remove it from the cluster. Leave the cluster first:"
-                            + " node-agent leave" + global.forThisNode() + ". To override: --force",
+                            + " node-agent leave" + global.dataDirOption() + ". To override: --force",
                     "");
         }
     }

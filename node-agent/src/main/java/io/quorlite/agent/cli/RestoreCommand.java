@@ -147,9 +147,9 @@ final class RestoreCommand extends AgentCommand {
         }
         NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
-        long seen = oldRevision(folder);
+        long oldRevision = oldRevision(folder);
         List<Member> others = others(folder);
-        long revision = firstRevision(facts, seen);
+        long revision = firstRevision(facts, oldRevision);
         List<String> changes = RestoreChanges.ofStopped(oldContents(folder), contents);
         if (!force && !othersRunning) {
             requireStopped(others);
@@ -163,7 +163,7 @@ final class RestoreCommand extends AgentCommand {
         if (restored.replacesData()) {
             Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + file + "?");
         }
-        Path aside = make(progress, restored, seen);
+        Path aside = make(progress, restored, oldRevision);
         if (aside != null) {
             progress.done("old data", "moved to " + aside);
         }
@@ -183,10 +183,10 @@ final class RestoreCommand extends AgentCommand {
                                 force || otherCluster, force || withoutUnreachable, force || beforeFinalize, bump()));
     }
 
-    private long firstRevision(BackupFacts backup, long seen) {
+    private long firstRevision(BackupFacts backup, long oldRevision) {
         try {
             return new RestoreRevision(Instant.now(), bump())
-                    .ofNewCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), seen);
+                    .ofNewCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), oldRevision);
         } catch (IllegalArgumentException e) {
             throw RestoreRoute.invalidBump(e);
         }
@@ -215,7 +215,7 @@ final class RestoreCommand extends AgentCommand {
                     ExitCode.USAGE,
                     "A restore cannot change the settings of the node in " + folder.root() + ": omit "
                             + given.keySet().iterator().next().option()
-                            + ", or first reset the node with node-agent reset" + global.forThisNode());
+                            + ", or first reset the node with node-agent reset" + global.dataDirOption());
         }
         return given;
     }
@@ -271,11 +271,11 @@ final class RestoreCommand extends AgentCommand {
         }
     }
 
-    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long seen) throws IOException {
+    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long oldRevision) throws IOException {
         AtomicReference<Backup> backup = new AtomicReference<>();
         try {
             Path aside = restored.make(settings -> {
-                backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), seen, bump()));
+                backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), oldRevision, bump()));
                 // delete the decrypted backup now: it may be inside the directory that is about to be moved aside
                 decrypted.close();
             });
@@ -318,7 +318,7 @@ final class RestoreCommand extends AgentCommand {
             ProgressLines progress, DataFolder folder, NodeStatus status, List<Member> others, @Nullable Path aside) {
         String id = StatusTable.shortId(status.clusterId());
         progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node"
-                + global.forThisNode() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
+                + global.dataDirOption() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
         if (!others.isEmpty()) {
             progress.say("The old cluster's other members must not start with their old data: a quorum of them"
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
@@ -326,8 +326,8 @@ final class RestoreCommand extends AgentCommand {
         }
         progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
         if (aside != null) {
-            progress.say("To return to the old data: node-agent stop" + global.forThisNode()
-                    + "; node-agent reset --yes" + global.forThisNode() + "; " + OldData.undoCommand(folder, aside));
+            progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
+                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("type", "result");

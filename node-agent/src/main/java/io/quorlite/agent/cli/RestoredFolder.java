@@ -28,12 +28,12 @@ final class RestoredFolder {
     }
 
     private final DataFolder folder;
-    private final DataFolder made;
+    private final DataFolder staging;
     private final @Nullable NodeSetup setup; // null if the node already has a configuration
 
-    private RestoredFolder(DataFolder folder, DataFolder made, @Nullable NodeSetup setup) {
+    private RestoredFolder(DataFolder folder, DataFolder staging, @Nullable NodeSetup setup) {
         this.folder = folder;
-        this.made = made;
+        this.staging = staging;
         this.setup = setup;
     }
 
@@ -46,13 +46,13 @@ final class RestoredFolder {
     static RestoredFolder of(DataFolder folder, Map<Key, String> given) throws IOException {
         boolean replaces = folder.hasData() || folder.isInitialised();
 
-        DataFolder made = replaces ? stagingFolder(folder) : folder;
+        DataFolder staging = replaces ? stagingFolder(folder) : folder;
         if (folder.isInitialised()) {
-            return new RestoredFolder(folder, made, null);
+            return new RestoredFolder(folder, staging, null);
         }
-        NodeSetup setup = NodeSetup.of(made, given);
+        NodeSetup setup = NodeSetup.of(staging, given);
         var unused = setup.checkHost();
-        return new RestoredFolder(folder, made, setup);
+        return new RestoredFolder(folder, staging, setup);
     }
 
     private static DataFolder stagingFolder(DataFolder folder) throws IOException {
@@ -65,11 +65,11 @@ final class RestoredFolder {
      */
     static void finishReplacing(DataFolder folder) throws IOException {
         OldData.finishInPlace(folder);
-        DataFolder made = stagingFolder(folder);
+        DataFolder staging = stagingFolder(folder);
         if (Files.notExists(folder.root())
-                && made.isInitialised()
-                && made.clusterId().isPresent()) {
-            DurableFile.rename(made.root(), folder.root());
+                && staging.isInitialised()
+                && staging.clusterId().isPresent()) {
+            DurableFile.rename(staging.root(), folder.root());
         }
     }
 
@@ -78,7 +78,7 @@ final class RestoredFolder {
     }
 
     boolean replacesData() {
-        return !made.equals(folder);
+        return !staging.equals(folder);
     }
 
     NodeSettings settings() {
@@ -86,7 +86,7 @@ final class RestoredFolder {
             return setup.node();
         }
         Configuration configuration = Configuration.load(Map.of(), Map.of(), folder.config());
-        return NodeSettings.of(configuration, made.root(), "", "quorlite-cluster");
+        return NodeSettings.of(configuration, staging.root(), "", "quorlite-cluster");
     }
 
     /**
@@ -98,14 +98,14 @@ final class RestoredFolder {
     @Nullable Path make(Data data) throws IOException {
         NodeSettings settings = settings();
         if (replacesData()) {
-            delete(made.root(), List.of()); // delete files that an interrupted restore left in the staging directory
+            delete(staging.root(), List.of()); // delete files that an interrupted restore left in the staging directory
         }
-        boolean existed = Files.exists(made.root());
-        List<Path> before = entries(made.root());
+        boolean existed = Files.exists(staging.root());
+        List<Path> before = entries(staging.root());
         boolean done = false;
         try {
-            Files.createDirectories(made.root());
-            Files.setPosixFilePermissions(made.root(), PosixFilePermissions.fromString("rwxr-x---"));
+            Files.createDirectories(staging.root());
+            Files.setPosixFilePermissions(staging.root(), PosixFilePermissions.fromString("rwxr-x---"));
             data.make(settings);
             if (setup == null) {
                 copySettings();
@@ -115,15 +115,15 @@ final class RestoredFolder {
             if (replacesData()) {
                 copyOwnership();
             }
-            Path aside = replacesData() ? OldData.replace(folder, made) : null;
+            Path aside = replacesData() ? OldData.replace(folder, staging) : null;
             done = true;
             return aside;
         } finally {
             if (!done && !InPlaceMove.isInterrupted(folder.root())) {
                 // keep the staging directory if the next command needs it to finish an interrupted move
-                delete(made.root(), before);
+                delete(staging.root(), before);
                 if (!existed) {
-                    Files.deleteIfExists(made.root());
+                    Files.deleteIfExists(staging.root());
                 }
             }
         }
@@ -132,12 +132,12 @@ final class RestoredFolder {
     private void copySettings() throws IOException {
         Path dropIns = folder.root().resolve("config.d");
         if (Files.isDirectory(dropIns)) {
-            Files.createDirectory(made.root().resolve("config.d"));
+            Files.createDirectory(staging.root().resolve("config.d"));
             for (Path file : entries(dropIns)) {
-                Files.copy(file, made.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
+                Files.copy(file, staging.root().resolve("config.d").resolve(String.valueOf(file.getFileName())));
             }
         }
-        Files.copy(folder.config(), made.config());
+        Files.copy(folder.config(), staging.config());
     }
 
     /**
@@ -146,10 +146,10 @@ final class RestoredFolder {
      */
     private void copyOwnership() throws IOException {
         PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
-        if (old.owner().equals(Files.getOwner(made.root()))) {
+        if (old.owner().equals(Files.getOwner(staging.root()))) {
             return;
         }
-        try (Stream<Path> files = Files.walk(made.root())) {
+        try (Stream<Path> files = Files.walk(staging.root())) {
             for (Path file : files.toList()) {
                 PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
                 view.setOwner(old.owner());

@@ -50,10 +50,10 @@ final class RunCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        return line().execute(out(), global.output.isMachine() ? null : err());
+        return nodeRun().execute(out(), global.output.isMachine() ? null : err());
     }
 
-    NodeRun line() {
+    NodeRun nodeRun() {
         return new NodeRun(global.dataDirectory, settings.source(this), initialCluster, initialClusterToken);
     }
 }

@@ -157,7 +157,7 @@ final class SqlCommand extends AgentCommand {
         try {
             List<String> names = ClusterDatabase.names(this);
             return names.isEmpty()
-                    ? "No SQL database exists yet. To create one: node-agent sql --create NAME" + global.forThisNode()
+                    ? "No SQL database exists yet. To create one: node-agent sql --create NAME" + global.dataDirOption()
                     : "Existing databases: " + String.join(", ", names);
         } catch (AgentException e) {
             return ""; // the node is unreachable

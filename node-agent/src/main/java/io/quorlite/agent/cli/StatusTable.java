@@ -179,7 +179,7 @@ final class StatusTable {
      * unhealthy ones and a total row. If an SQL storage quota is set, the total row always appears and shows the quota.
      */
     private static String databases(
-            @Nullable List<DatabaseSummary> databases, @Nullable SqlQuotaUsage room, boolean wide) {
+            @Nullable List<DatabaseSummary> databases, @Nullable SqlQuotaUsage quotaUsage, boolean wide) {
         if (databases == null) {
             return "";
         }
@@ -194,10 +194,10 @@ final class StatusTable {
                         database.state() + (database.isHealthy() ? "" : ": " + database.message()));
             }
         }
-        if (room != null) {
+        if (quotaUsage != null) {
             table.row(
                     databases.size() + " total",
-                    Sizes.format(room.usedBytes()) + " of " + Sizes.format(room.quotaBytes()),
+                    Sizes.format(quotaUsage.usedBytes()) + " of " + Sizes.format(quotaUsage.quotaBytes()),
                     "",
                     "");
         } else if (!all) {

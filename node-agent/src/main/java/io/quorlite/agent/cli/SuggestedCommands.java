@@ -50,27 +50,27 @@ final class SuggestedCommands {
      * Returns {@code text} with the user's {@code --data-dir} or {@code --endpoint} added to each {@code node-agent}
      * command that it suggests.
      *
-     * @param newcomer whether the message comes from {@code join}; this host then has no node yet, so suggested
+     * @param joining whether the message comes from {@code join}; this host then has no node yet, so suggested
      *     commands that query a node are meant for other hosts and are left unchanged
      */
-    static String withNodeOptions(String text, GlobalOptions options, boolean newcomer) {
+    static String withNodeOptions(String text, GlobalOptions options, boolean joining) {
         if ((options.dataDirectory == null && options.endpoint == null) || !text.contains("node-agent ")) {
             return text;
         }
         Matcher command = COMMAND.matcher(text);
-        StringBuilder named = new StringBuilder();
+        StringBuilder result = new StringBuilder();
         while (command.find()) {
             String words = command.group(1);
             String first = words.replaceFirst(" .*", "");
             Matcher rest = REST_OF_COMMAND.matcher(text.substring(command.end()));
-            boolean said = rest.find() && rest.group().matches("(?s).*--(data-dir|endpoint) \\S.*");
+            boolean alreadyHasNodeOption = rest.find() && rest.group().matches("(?s).*--(data-dir|endpoint) \\S.*");
             boolean local = LOCAL.contains(first);
-            boolean known = NodeAgent.isCommand(first) && !NODE_INDEPENDENT.contains(words) && (local || !newcomer);
+            boolean known = NodeAgent.isCommand(first) && !NODE_INDEPENDENT.contains(words) && (local || !joining);
             boolean here = !Suggestion.isForAnotherHost(text, command.start());
-            String more = !said && known && here ? options(options, local) : "";
-            command.appendReplacement(named, Matcher.quoteReplacement(command.group() + more));
+            String nodeOptions = !alreadyHasNodeOption && known && here ? options(options, local) : "";
+            command.appendReplacement(result, Matcher.quoteReplacement(command.group() + nodeOptions));
         }
-        return command.appendTail(named).toString();
+        return command.appendTail(result).toString();
     }
 
     /**

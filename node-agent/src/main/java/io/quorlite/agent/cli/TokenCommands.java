@@ -159,9 +159,9 @@ final class TokenCommands {
                     "clusterId", token.clusterId() == 0 ? "?" : String.format(Locale.ROOT, "%016x", token.clusterId()));
             shown.put(
                     "role", token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT));
-            boolean says = token.expires().getEpochSecond() != 0;
-            shown.put("expires", says ? token.expires().toString() : "?");
-            shown.put("expired", says && Instant.now().isAfter(token.expires()));
+            boolean hasExpiry = token.expires().getEpochSecond() != 0;
+            shown.put("expires", hasExpiry ? token.expires().toString() : "?");
+            shown.put("expired", hasExpiry && Instant.now().isAfter(token.expires()));
             shown.put(
                     "endpoints",
                     token.endpoints().stream().map(PeerAddress::toString).toList());

@@ -46,20 +46,20 @@ final class TrainingRun {
     private static final long IDLE_MILLIS = 2_000;
 
     private final Path directory;
-    private final boolean nodesAlone;
+    private final boolean recordOnlyNodes;
     private final PrintWriter err;
 
     /**
      * Creates the training run.
      *
      * @param directory the directory for the nodes' data; its path must be short, because it holds Unix sockets
-     * @param nodesAlone whether CLI commands and clients run in separate processes, so that this JVM records only the
+     * @param recordOnlyNodes whether CLI commands and clients run in separate processes, so that this JVM records only the
      *     nodes' classes
      * @param err receives error messages; a failed step only leaves some classes out of the CDS archive
      */
-    TrainingRun(Path directory, boolean nodesAlone, PrintWriter err) {
+    TrainingRun(Path directory, boolean recordOnlyNodes, PrintWriter err) {
         this.directory = directory;
-        this.nodesAlone = nodesAlone;
+        this.recordOnlyNodes = recordOnlyNodes;
         this.err = err;
     }
 
@@ -72,7 +72,7 @@ final class TrainingRun {
      */
     boolean run(int rounds) throws InterruptedException {
         return attempt(() -> standaloneNode(rounds))
-                & (nodesAlone || attempt(this::commandsWithoutNode))
+                & (recordOnlyNodes || attempt(this::commandsWithoutNode))
                 & attempt(() -> cluster(rounds));
     }
 
@@ -85,11 +85,11 @@ final class TrainingRun {
     }
 
     @FunctionalInterface
-    private interface Part {
+    private interface Step {
         void play() throws IOException, InterruptedException;
     }
 
-    private boolean attempt(Part part) throws InterruptedException {
+    private boolean attempt(Step part) throws InterruptedException {
         try {
             part.play();
             return true;
@@ -106,9 +106,9 @@ final class TrainingRun {
      */
     private void commandsWithoutNode() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        for (String line :
+        for (String commandLine :
                 List.of("status --data-dir /nonexistent -o json", "config show --origin", "sysinfo", "help")) {
-            execute(nowhere, nowhere, line.split(" "));
+            execute(nowhere, nowhere, commandLine.split(" "));
         }
         ClusterStatus empty = Json.read(
                 "{\"clusterId\":\"0000000000000000\",\"quorum\":{\"voters\":1},\"members\":[],\"alarms\":[],\"warnings\":[]}",
@@ -120,8 +120,8 @@ final class TrainingRun {
         Host alone = new Host("alone");
         var unused = start(alone);
         TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
-        if (nodesAlone) {
-            succeed("warm-up", "--calls", Integer.toString(alone.clientPort()));
+        if (recordOnlyNodes) {
+            executeOrThrow("warm-up", "--calls", Integer.toString(alone.clientPort()));
         } else {
             EtcdCalls.make(HOST, alone.clientPort());
         }
@@ -130,10 +130,10 @@ final class TrainingRun {
 
     private void call(Host host, int rounds, String... options) {
         if (rounds > 0) {
-            List<String> line =
+            List<String> commandLine =
                     new ArrayList<>(List.of("warm-up", "--calls=" + host.clientPort(), "--rounds=" + rounds));
-            line.addAll(List.of(options));
-            succeed(line.toArray(String[]::new));
+            commandLine.addAll(List.of(options));
+            executeOrThrow(commandLine.toArray(String[]::new));
         }
     }
 
@@ -151,12 +151,12 @@ final class TrainingRun {
      * picocli.
      */
     private void run(Host host) {
-        NodeRun line = RunLineParser.read(Map.of(), host.line("run"));
-        if (line == null) {
+        NodeRun commandLine = RunLineParser.read(Map.of(), host.commandLine("run"));
+        if (commandLine == null) {
             throw new IllegalStateException("RunLineParser cannot parse the command line of the warm-up node");
         }
         try {
-            line.execute(new PrintWriter(Writer.nullWriter()), null);
+            commandLine.execute(new PrintWriter(Writer.nullWriter()), null);
         } catch (Exception e) {
             err.println(e);
             err.flush();
@@ -193,27 +193,27 @@ final class TrainingRun {
         begin(first);
         String token = token(first);
 
-        Host newcomer = new Host("newcomer");
-        succeed(newcomer.line("join", token, "--no-start"));
-        begin(newcomer);
-        succeed(newcomer.line("join", token)); // this second join finds the node running and waits until it has a role
-        for (Host member : List.of(first, newcomer)) {
+        Host joiningNode = new Host("newcomer");
+        executeOrThrow(joiningNode.commandLine("join", token, "--no-start"));
+        begin(joiningNode);
+        executeOrThrow(joiningNode.commandLine("join", token)); // this second join finds the node running and waits until it has a role
+        for (Host member : List.of(first, joiningNode)) {
             call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
         }
-        if (!nodesAlone) {
-            runStatusCommands(newcomer);
+        if (!recordOnlyNodes) {
+            runStatusCommands(joiningNode);
         }
     }
 
     private void clusterOfProcesses() throws IOException {
         Host first = new Host("first");
-        Host newcomer = new Host("newcomer");
+        Host joiningNode = new Host("newcomer");
         try {
-            succeed(first.line("init"));
-            succeed(newcomer.line("join", token(first)));
-            runStatusCommands(newcomer);
+            executeOrThrow(first.commandLine("init"));
+            executeOrThrow(joiningNode.commandLine("join", token(first)));
+            runStatusCommands(joiningNode);
         } finally {
-            for (Host host : List.of(newcomer, first)) {
+            for (Host host : List.of(joiningNode, first)) {
                 execute(new StringWriter(), "stop", "--data-dir", host.data().toString());
             }
         }
@@ -221,12 +221,12 @@ final class TrainingRun {
 
     private void runStatusCommands(Host host) {
         for (String command : List.of("members", "status", "token list")) {
-            succeed((command + " --data-dir " + host.data()).split(" "));
+            executeOrThrow((command + " --data-dir " + host.data()).split(" "));
         }
     }
 
     private String token(Host member) {
-        return succeed("add-node", "-o", "quiet", "--data-dir", member.data().toString())
+        return executeOrThrow("add-node", "-o", "quiet", "--data-dir", member.data().toString())
                 .strip();
     }
 
@@ -241,22 +241,22 @@ final class TrainingRun {
         }
     }
 
-    private String succeed(String... words) {
+    private String executeOrThrow(String... arguments) {
         StringWriter out = new StringWriter();
-        int exitCode = execute(out, words);
+        int exitCode = execute(out, arguments);
         if (exitCode != ExitCode.OK.number()) {
-            throw new AgentException(ExitCode.of(exitCode), words[0] + " failed");
+            throw new AgentException(ExitCode.of(exitCode), arguments[0] + " failed");
         }
         return out.toString();
     }
 
-    private int execute(StringWriter out, String... words) {
-        return nodesAlone ? executeOutside(out, words) : execute(new PrintWriter(out), err, words);
+    private int execute(StringWriter out, String... arguments) {
+        return recordOnlyNodes ? executeOutside(out, arguments) : execute(new PrintWriter(out), err, arguments);
     }
 
-    private static int executeOutside(StringWriter out, String... words) {
+    private static int executeOutside(StringWriter out, String... arguments) {
         List<String> command = new ArrayList<>(BackgroundProcess.launcher());
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         try {
             Process process = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -271,8 +271,8 @@ final class TrainingRun {
         }
     }
 
-    private static int execute(PrintWriter out, PrintWriter err, String... words) {
-        return CommandLines.execute(Map.of(), parser -> parser.setOut(out).setErr(err), words);
+    private static int execute(PrintWriter out, PrintWriter err, String... arguments) {
+        return CommandLines.execute(Map.of(), parser -> parser.setOut(out).setErr(err), arguments);
     }
 
     /**
@@ -307,10 +307,10 @@ final class TrainingRun {
         }
 
         /** Returns {@code command} followed by this node's settings as options. */
-        String[] line(String... command) {
-            List<String> line = new ArrayList<>(List.of(command));
-            settings.forEach((key, value) -> line.addAll(List.of(key.option(), value)));
-            return line.toArray(String[]::new);
+        String[] commandLine(String... command) {
+            List<String> commandLine = new ArrayList<>(List.of(command));
+            settings.forEach((key, value) -> commandLine.addAll(List.of(key.option(), value)));
+            return commandLine.toArray(String[]::new);
         }
 
         private static int freePort() throws IOException {

@@ -13,7 +13,7 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Suggestion;
-import io.quorlite.agent.upgrade.ChangeFile;
+import io.quorlite.agent.upgrade.UpgradeStateFile;
 import io.quorlite.agent.upgrade.NodeUpgrade;
 import io.quorlite.agent.upgrade.UpgradeListener;
 import io.quorlite.agent.upgrade.UpgradeState;
@@ -47,7 +47,7 @@ final class UpgradeCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        Optional<UpgradeState> change = global.endpoint == null ? new ChangeFile(folder()).read() : Optional.empty();
+        Optional<UpgradeState> change = global.endpoint == null ? new UpgradeStateFile(folder()).read() : Optional.empty();
         if (change.isPresent() && change.get().isInProgress()) {
             throw new AgentException(
                     ExitCode.DEGRADED,
@@ -61,14 +61,14 @@ final class UpgradeCommand extends AgentCommand {
     }
 
     private static void show(AgentCommand command, ClusterStatus status, @Nullable UpgradeState last) {
-        UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
+        UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
         GlobalOptions global = command.global;
-        String next = standing.next().isEmpty() ? "" : "node-agent " + standing.next();
+        String next = upgradeStatus.next().isEmpty() ? "" : "node-agent " + upgradeStatus.next();
         UpgradeState.Failure failure =
                 last == null || last.step() != UpgradeState.Step.TAKEN_BACK ? null : last.failure();
         if (global.output.isMachine()) {
             Map<String, Object> all = new LinkedHashMap<>();
-            all.put("state", standing.state());
+            all.put("state", upgradeStatus.state());
             all.put("clusterVersion", status.clusterVersion() == null ? "0.1" : status.clusterVersion());
             all.put("program", Version.current());
             all.put("nodes", status.members().stream().map(UpgradeCommand::node).toList());
@@ -87,23 +87,23 @@ final class UpgradeCommand extends AgentCommand {
         if (failure != null) {
             command.out().println("The last upgrade attempt on this node was rolled back: " + failure.message());
         }
-        command.out().println(next(standing, global));
+        command.out().println(next(upgradeStatus, global));
     }
 
-    private static String next(UpgradeStatus standing, GlobalOptions global) {
-        return standing.next().isEmpty()
-                ? standing.text()
-                : SuggestedCommands.withNodeOptions(standing.text() + " " + suggestion(standing), global, false);
+    private static String next(UpgradeStatus upgradeStatus, GlobalOptions global) {
+        return upgradeStatus.next().isEmpty()
+                ? upgradeStatus.text()
+                : SuggestedCommands.withNodeOptions(upgradeStatus.text() + " " + suggestion(upgradeStatus), global, false);
     }
 
     /**
      * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If that is
      * {@code upgrade run}, it is marked as meant for the nodes that still run the old version.
      */
-    private static String suggestion(UpgradeStatus standing) {
-        return standing.next().equals("upgrade run")
-                ? Suggestion.on("each of them", standing.next())
-                : "node-agent " + standing.next();
+    private static String suggestion(UpgradeStatus upgradeStatus) {
+        return upgradeStatus.next().equals("upgrade run")
+                ? Suggestion.on("each of them", upgradeStatus.next())
+                : "node-agent " + upgradeStatus.next();
     }
 
     private static TextTable versions(ClusterStatus status) {
@@ -126,7 +126,7 @@ final class UpgradeCommand extends AgentCommand {
      */
     abstract static class BinarySwitchCommand extends AgentCommand {
         private static final Duration START_MAX = Duration.ofMinutes(5);
-        private static final Duration TURN_MAX = Duration.ofMinutes(30);
+        private static final Duration WAIT_FOR_OTHER_NODES_MAX = Duration.ofMinutes(30);
 
         @Option(
                 names = "--start-timeout",
@@ -155,7 +155,7 @@ final class UpgradeCommand extends AgentCommand {
             };
             Duration start =
                     startTimeout == null ? START_MAX : DurationText.parse("--start-timeout", startTimeout, "s");
-            NodeUpgrade.Done done = change(new NodeUpgrade(folder, progress, timeout(TURN_MAX), start));
+            NodeUpgrade.Done done = change(new NodeUpgrade(folder, progress, timeout(WAIT_FOR_OTHER_NODES_MAX), start));
             lines.result("NodeUpgrade", done);
             lines.say(done.node() + " runs version " + done.to() + (done.changed() ? "." : " already."));
             if (!global.output.isMachine() && global.output != OutputForm.QUIET) {
@@ -172,11 +172,11 @@ final class UpgradeCommand extends AgentCommand {
             try {
                 ClusterStatus status = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
                 out().print(versions(status));
-                UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
-                if (!standing.next().isEmpty() && done.to().equals(Version.current())) {
-                    out().println(next(standing, global));
+                UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
+                if (!upgradeStatus.next().isEmpty() && done.to().equals(Version.current())) {
+                    out().println(next(upgradeStatus, global));
                 }
-            } catch (AgentException refusal) {
+            } catch (AgentException error) {
                 out().println("To see the other nodes' versions: node-agent upgrade");
             }
         }
@@ -234,15 +234,15 @@ final class UpgradeCommand extends AgentCommand {
         ExitCode execute() {
             AdminClient client = AdminClients.open(this);
             ClusterStatus status = client.get("/v1/status", ClusterStatus.class, timeout(LIMIT));
-            UpgradeStatus standing = UpgradeStatus.of(status, Version.current());
-            if (standing.state() == UpgradeStatus.State.UNDER_WAY) {
+            UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
+            if (upgradeStatus.state() == UpgradeStatus.State.UNDER_WAY) {
                 throw new AgentException(
                         ExitCode.VERSION_SKEW,
                         "NOT_ALL_UPGRADED",
-                        "Nothing was changed. " + standing.text() + " " + suggestion(standing),
+                        "Nothing was changed. " + upgradeStatus.text() + " " + suggestion(upgradeStatus),
                         "");
             }
-            if (standing.state() == UpgradeStatus.State.TO_FINALIZE) {
+            if (upgradeStatus.state() == UpgradeStatus.State.TO_FINALIZE) {
                 Confirmation.ask(
                         this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
             }

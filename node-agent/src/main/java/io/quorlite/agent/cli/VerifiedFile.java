@@ -49,7 +49,7 @@ record VerifiedFile(
     private static VerifiedFile of(Path file, EtcdSnapshot.Verified verified) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", file.toString());
-        fields.put("format", BackupFormat.ETCD.word());
+        fields.put("format", BackupFormat.ETCD.lowerCaseName());
         fields.put("revision", Long.toString(verified.revision()));
         fields.put("compactRevision", Long.toString(verified.compactRevision()));
         return new VerifiedFile(

@@ -72,10 +72,10 @@ final class WarmUpCommand extends AgentCommand {
         } else if (calls != 0) {
             EtcdCalls.make("127.0.0.1", calls);
         }
-        boolean played = (rehearse == null || new TrainingRun(rehearse, false, err()).run(0))
+        boolean succeeded = (rehearse == null || new TrainingRun(rehearse, false, err()).run(0))
                 && (nodes == null || new TrainingRun(nodes, true, err()).run(rounds))
                 && (commands == null || new TrainingRun(commands, false, err()).runCommands());
-        return played ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
+        return succeeded ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
     }
 
     /**

@@ -27,8 +27,8 @@ public record ClientCredentials(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable EtcdLogin login) {
-    public ClientCredentials(String option, @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) {
-        this(option, authority, certificate, key, null);
+    public ClientCredentials(String option, @Nullable Path caCertificate, @Nullable Path certificate, @Nullable Path key) {
+        this(option, caCertificate, certificate, key, null);
     }
 
     SslContext context(String address) {

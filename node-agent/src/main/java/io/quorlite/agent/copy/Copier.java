@@ -119,21 +119,21 @@ public final class Copier {
             CopyReceipt.Digest digest = new CopyReceipt.Digest();
             long seen = 0;
             while (pairs.next()) {
-                Entry here = pairs.inSource();
-                Entry there = pairs.inTarget();
-                if (there != null) {
-                    digest.add(there);
+                Entry sourceEntry = pairs.inSource();
+                Entry targetEntry = pairs.inTarget();
+                if (targetEntry != null) {
+                    digest.add(targetEntry);
                 }
-                if (here != null && there != null && here.hasSameContent(there) && hasSufficientTtl(here)) {
+                if (sourceEntry != null && targetEntry != null && sourceEntry.hasSameContent(targetEntry) && hasSufficientTtl(sourceEntry)) {
                     equal++;
-                } else if (hasExpired(here, there)) {
+                } else if (hasExpired(sourceEntry, targetEntry)) {
                     expired++;
-                    allOwn &= there == null || target.wrote(there);
+                    allOwn &= targetEntry == null || target.wrote(targetEntry);
                 } else {
-                    Entry either = Objects.requireNonNull(here == null ? there : here);
-                    long written = here == null ? wanted.revision() : here.revision();
-                    boolean since = written > copiedRevision && (there == null || target.wrote(there));
-                    (since ? changed : wrong).add(either.name());
+                    Entry either = Objects.requireNonNull(sourceEntry == null ? targetEntry : sourceEntry);
+                    long written = sourceEntry == null ? wanted.revision() : sourceEntry.revision();
+                    boolean changedAfterCopy = written > copiedRevision && (targetEntry == null || target.wrote(targetEntry));
+                    (changedAfterCopy ? changed : wrong).add(either.name());
                 }
                 progress.accept(++seen);
             }
@@ -168,14 +168,14 @@ public final class Copier {
      * Returns whether a key's source entry ({@code here}) and target entry ({@code there}) differ because its lease has
      * expired in one of the two stores. An entry is null if that store lacks the key.
      */
-    private boolean hasExpired(@Nullable Entry here, @Nullable Entry there) {
-        if (here == null) {
-            Entry copied = Objects.requireNonNull(there);
+    private boolean hasExpired(@Nullable Entry sourceEntry, @Nullable Entry targetEntry) {
+        if (sourceEntry == null) {
+            Entry copied = Objects.requireNonNull(targetEntry);
             return copied.isLeased() && source.mayHaveExpired(copied.lease());
         }
         // The target also reports a lease as expired if it was never granted there. That happens for keys written to
         // the source after the copy, so exclude those.
-        return here.isLeased() && here.revision() <= copiedRevision && target.hasExpired(here.lease());
+        return sourceEntry.isLeased() && sourceEntry.revision() <= copiedRevision && target.hasExpired(sourceEntry.lease());
     }
 
     /**

@@ -130,14 +130,14 @@ public final class CopyTarget implements AutoCloseable {
     /**
      * Checks that the target has no keys in the key range that must be empty before a copy.
      *
-     * @param otherwise the hint for the error message
+     * @param hint the hint for the error message
      * @throws AgentException if the range contains keys
      */
-    public void requireEmpty(String otherwise) {
-        RangeResponse some = etcd.withRetries(
+    public void requireEmpty(String hint) {
+        RangeResponse sample = etcd.withRetries(
                 () -> etcd.keys().range(EtcdConnection.range(range).setLimit(1).build()));
-        if (some.getKvsCount() > 0) {
-            throw notEmpty(some, otherwise);
+        if (sample.getKvsCount() > 0) {
+            throw notEmpty(sample, hint);
         }
     }
 
@@ -160,13 +160,13 @@ public final class CopyTarget implements AutoCloseable {
         return followsFinishedCopy;
     }
 
-    private AgentException notEmpty(RangeResponse some, String otherwise) {
+    private AgentException notEmpty(RangeResponse sample, String hint) {
         return new AgentException(
                 ExitCode.CONFLICT,
                 "NOT_EMPTY",
-                "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + some.getCount()
-                        + " in total, such as " + Entry.text(some.getKvs(0).getKey()) + "). Nothing was changed.",
-                otherwise);
+                "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + sample.getCount()
+                        + " in total, such as " + Entry.text(sample.getKvs(0).getKey()) + "). Nothing was changed.",
+                hint);
     }
 
     /**
@@ -174,8 +174,8 @@ public final class CopyTarget implements AutoCloseable {
      * an interrupted copy. Throws if a new copy finds keys from another client.
      */
     void begin() {
-        KeyValue mark = readMarker();
-        if (mark == null) {
+        KeyValue marker = readMarker();
+        if (marker == null) {
             if (!followsFinishedCopy) {
                 requireEmpty("");
             }
@@ -191,23 +191,23 @@ public final class CopyTarget implements AutoCloseable {
                     .addSuccess(putting(markerKey, markerValue(0), 0))
                     .build();
             etcd.withRetries(() -> etcd.keys().txn(first));
-            mark = readMarker();
+            marker = readMarker();
         }
-        if (mark == null) {
+        if (marker == null) {
             throw new AgentException(
                     ExitCode.CONFLICT,
                     "NOT_EMPTY",
                     "Cannot start the copy: another client has begun writing to " + etcd.name() + ".",
                     "");
         }
-        String[] words = mark.getValue().toStringUtf8().split(" ", -1);
-        boolean first = words.length > 1 && words[1].equals("0") && mark.getVersion() == 1;
-        long stored = words.length > 2 && words[2].matches("\\d{1,18}")
-                ? Long.parseLong(words[2])
+        String[] fields = marker.getValue().toStringUtf8().split(" ", -1);
+        boolean first = fields.length > 1 && fields[1].equals("0") && marker.getVersion() == 1;
+        long stored = fields.length > 2 && fields[2].matches("\\d{1,18}")
+                ? Long.parseLong(fields[2])
                 : 0; // release 0.2 did not store this revision in the marker key
         // the transaction that created the marker key checked that no other client's keys exist
-        ownThrough = first ? mark.getModRevision() : stored;
-        committed(mark.getModRevision());
+        ownThrough = first ? marker.getModRevision() : stored;
+        committed(marker.getModRevision());
     }
 
     private void committed(long revision) {
@@ -262,14 +262,14 @@ public final class CopyTarget implements AutoCloseable {
         if (entry.revision() <= ownThrough || entry.revision() == markerRevision) {
             return true;
         }
-        RangeRequest then = RangeRequest.newBuilder()
+        RangeRequest markerAtRevision = RangeRequest.newBuilder()
                 .setKey(markerKey)
                 .setRevision(entry.revision())
                 .build();
         return etcd.withRetries(() -> {
             try {
-                RangeResponse mark = etcd.keys().range(then);
-                return mark.getKvsCount() == 1 && mark.getKvs(0).getModRevision() == entry.revision();
+                RangeResponse marker = etcd.keys().range(markerAtRevision);
+                return marker.getKvsCount() == 1 && marker.getKvs(0).getModRevision() == entry.revision();
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
                     throw new AgentException(
@@ -396,13 +396,13 @@ public final class CopyTarget implements AutoCloseable {
      */
     private long commit(TxnRequest transaction, long number) {
         return etcd.withRetries(() -> {
-            TxnResponse answer = etcd.keys().txn(transaction);
-            if (answer.getSucceeded()) {
-                return answer.getHeader().getRevision();
+            TxnResponse response = etcd.keys().txn(transaction);
+            if (response.getSucceeded()) {
+                return response.getHeader().getRevision();
             }
-            KeyValue mark = readMarker(); // an earlier attempt may have committed although its response was lost
-            if (mark == null ? number == -1 : mark.getValue().equals(markerValue(number))) {
-                return mark == null ? answer.getHeader().getRevision() : mark.getModRevision();
+            KeyValue marker = readMarker(); // an earlier attempt may have committed although its response was lost
+            if (marker == null ? number == -1 : marker.getValue().equals(markerValue(number))) {
+                return marker == null ? response.getHeader().getRevision() : marker.getModRevision();
             }
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -427,9 +427,9 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     private @Nullable KeyValue readMarker() {
-        RangeResponse answer = etcd.withRetries(() ->
+        RangeResponse response = etcd.withRetries(() ->
                 etcd.keys().range(RangeRequest.newBuilder().setKey(markerKey).build()));
-        return answer.getKvsCount() == 0 ? null : answer.getKvs(0);
+        return response.getKvsCount() == 0 ? null : response.getKvs(0);
     }
 
     private ByteString markerValue(long number) {

@@ -79,11 +79,11 @@ public final class EtcdConnection implements AutoCloseable {
                     .status(StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
             close();
-            AgentException refusal = new FailedCall(address, e).toException();
+            AgentException error = new FailedCall(address, e).toException();
             throw new AgentException(
-                    refusal.exitCode(),
-                    refusal.code(),
-                    String.valueOf(refusal.getMessage()),
+                    error.exitCode(),
+                    error.code(),
+                    String.valueOf(error.getMessage()),
                     "Check the address, its scheme (http:// or https://), the CA certificate, and whether the"
                             + " server requires a client certificate or a login.");
         }
@@ -226,12 +226,12 @@ public final class EtcdConnection implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        LeaseTimeToLiveResponse answer = timeToLive(lease);
-        if (answer.getTTL() <= 0) {
+        LeaseTimeToLiveResponse response = timeToLive(lease);
+        if (response.getTTL() <= 0) {
             return 0;
         }
-        ttlSeconds.put(lease, answer.getGrantedTTL());
-        return answer.getGrantedTTL();
+        ttlSeconds.put(lease, response.getGrantedTTL());
+        return response.getGrantedTTL();
     }
 
     boolean hasExpired(long lease) {

@@ -64,22 +64,22 @@ final class EtcdEntries implements EntryCursor {
      * @return the store's revision from the response header
      */
     private long fetch(long atRevision) {
-        RangeResponse answer = etcd.withRetries(() -> range(atRevision));
-        more = answer.getMore();
+        RangeResponse response = etcd.withRetries(() -> range(atRevision));
+        more = response.getMore();
         long bytes = 1;
-        for (KeyValue found : answer.getKvsList()) {
+        for (KeyValue found : response.getKvsList()) {
             if (!found.getKey().equals(last)) { // old versions of kine repeat the previous page's last key
                 page.add(found);
                 last = found.getKey();
             }
             bytes += found.getSerializedSize();
         }
-        limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * answer.getKvsCount() / bytes));
+        limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * response.getKvsCount() / bytes));
         if (page.isEmpty() && more) {
             throw new AgentException(
                     ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
-        return answer.getHeader().getRevision();
+        return response.getHeader().getRevision();
     }
 
     private RangeResponse range(long atRevision) {

@@ -24,50 +24,50 @@ record FailedCall(String address, StatusRuntimeException error) {
 
     /** Converts the error to a user-facing exception with an exit code and a hint. */
     AgentException toException() {
-        String words = errorText();
-        if (words.equals("etcdserver: user name is empty") || words.startsWith("etcdserver: authentication failed")) {
+        String text = errorText();
+        if (text.equals("etcdserver: user name is empty") || text.startsWith("etcdserver: authentication failed")) {
             return new AgentException(
                     ExitCode.TOKEN,
                     "NOT_ALLOWED",
-                    address + " requires a valid user and password: " + words,
+                    address + " requires a valid user and password: " + text,
                     "Use --source-user for import or --target-user for export.");
         }
         return switch (error.getStatus().getCode()) {
             case UNAVAILABLE ->
                 isTlsError()
                         ? new AgentException(
-                                ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + words, "")
+                                ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + text, "")
                         : new AgentException(
-                                ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + words, "");
+                                ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + text, "");
             case DEADLINE_EXCEEDED ->
                 new AgentException(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                new AgentException(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + words, "");
+                new AgentException(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + text, "");
             case RESOURCE_EXHAUSTED ->
                 new AgentException(
                         ExitCode.NO_SPACE,
                         "NO_SPACE",
-                        address + " rejected the request because a resource limit was reached: " + words,
+                        address + " rejected the request because a resource limit was reached: " + text,
                         "");
             case OUT_OF_RANGE ->
                 new AgentException(
                         ExitCode.CORRUPTION,
                         "COMPACTED",
-                        address + " compacted the revision that was being read: " + words,
+                        address + " compacted the revision that was being read: " + text,
                         "Kubernetes API servers compact every five minutes. Stop them, then run the command again"
                                 + " to resume the copy.");
-            default -> new AgentException(ExitCode.INTERNAL_ERROR, address + ": " + words);
+            default -> new AgentException(ExitCode.INTERNAL_ERROR, address + ": " + text);
         };
     }
 
     private String errorText() {
         Throwable cause = rootCause();
         String description = error.getStatus().getDescription();
-        String words = cause != null && cause.getMessage() != null
+        String text = cause != null && cause.getMessage() != null
                 // strip the system call's name and error number
                 ? cause.getMessage().replaceFirst("^finishConnect.*: ", "")
                 : description == null ? error.getStatus().getCode().name().toLowerCase(Locale.ROOT) : description;
-        return words.lines().findFirst().orElse("");
+        return text.lines().findFirst().orElse("");
     }
 
     /** Returns the root cause, or null if the error has no cause. */

@@ -32,11 +32,11 @@ final class FileReader {
     /**
      * Opens a read connection to the SQLite file if it has a WAL, or else to a temporary copy of the file.
      *
-     * @param room tests whether SQLite's temporary directory has space for the given number of bytes
+     * @param hasTempSpace tests whether SQLite's temporary directory has space for the given number of bytes
      */
-    static Connection connect(Path file, LongPredicate room) throws SQLException, IOException {
+    static Connection connect(Path file, LongPredicate hasTempSpace) throws SQLException, IOException {
         if (!hasWal(file)) {
-            requireSpace(file, room);
+            requireSpace(file, hasTempSpace);
             Connection copy = copied(file);
             if (!hasWal(file)) {
                 return copy;
@@ -58,9 +58,9 @@ final class FileReader {
         return Files.exists(file.resolveSibling(file.getFileName() + "-wal"));
     }
 
-    private static void requireSpace(Path file, LongPredicate room) throws IOException {
+    private static void requireSpace(Path file, LongPredicate hasTempSpace) throws IOException {
         long bytes = Files.size(file);
-        if (!room.test(bytes)) {
+        if (!hasTempSpace.test(bytes)) {
             throw new AgentException(
                     ExitCode.NO_SPACE,
                     "NO_ROOM",
@@ -79,7 +79,7 @@ final class FileReader {
             pages = pages(original);
         }
         SQLiteConnection copy = (SQLiteConnection) new SQLiteConfig().createConnection(TEMP_DATABASE_URL);
-        boolean whole = false;
+        boolean succeeded = false;
         try {
             int code = copy.getDatabase()
                     .restore(
@@ -95,10 +95,10 @@ final class FileReader {
                         "making a temporary copy failed; an application may be writing to the file continuously,"
                                 + " or the disk may be full");
             }
-            whole = true;
+            succeeded = true;
             return copy;
         } finally {
-            if (!whole) {
+            if (!succeeded) {
                 copy.close();
             }
         }

@@ -53,14 +53,14 @@ final class ImportTarget implements AutoCloseable {
         run(sql, "no such table");
     }
 
-    private void run(String sql, String done) throws SQLException {
+    private void run(String sql, String alreadyCommitted) throws SQLException {
         withRetries(
                 target -> {
                     try (Statement statement = target.createStatement()) {
                         statement.execute(sql);
                     }
                 },
-                failure -> String.valueOf(failure.getMessage()).contains(done));
+                failure -> String.valueOf(failure.getMessage()).contains(alreadyCommitted));
     }
 
     /**
@@ -90,24 +90,24 @@ final class ImportTarget implements AutoCloseable {
     /**
      * Runs a database operation, retrying after connection errors and rollbacks for up to 60 seconds.
      *
-     * @param done recognizes the error that the operation raises if an earlier attempt has already committed
+     * @param alreadyCommitted recognizes the error that the operation raises if an earlier attempt has already committed
      */
-    private void withRetries(Step step, ErrorMatcher done) throws SQLException {
+    private void withRetries(Step step, ErrorMatcher alreadyCommitted) throws SQLException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
-        boolean doubtful = false;
+        boolean outcomeUnknown = false;
         while (true) {
             try {
                 step.run(connection());
                 return;
             } catch (SQLException e) {
-                if (doubtful && done.matches(e)) {
+                if (outcomeUnknown && alreadyCommitted.matches(e)) {
                     return;
                 }
                 String state = String.valueOf(e.getSQLState());
                 if (!state.startsWith("08") && !state.startsWith("40") || System.nanoTime() > end) {
                     throw e;
                 }
-                doubtful |= state.equals(OUTCOME_UNKNOWN);
+                outcomeUnknown |= state.equals(OUTCOME_UNKNOWN);
                 if (state.startsWith("08")) {
                     close();
                 }

@@ -56,21 +56,21 @@ public final class SqliteFile implements AutoCloseable {
     /**
      * Opens a SQLite file for import, and checks its integrity and foreign keys.
      *
-     * @param room tests whether SQLite's temporary directory has space for the given number of bytes
+     * @param hasTempSpace tests whether SQLite's temporary directory has space for the given number of bytes
      * @throws AgentException if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
      */
-    public static SqliteFile open(Path file, LongPredicate room) {
+    public static SqliteFile open(Path file, LongPredicate hasTempSpace) {
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
         SqliteFile opened = null;
-        boolean sound = false;
+        boolean verified = false;
         try {
-            opened = new SqliteFile(file, FileReader.connect(file, room));
+            opened = new SqliteFile(file, FileReader.connect(file, hasTempSpace));
             opened.connection.setAutoCommit(false);
             opened.requireIntact();
-            sound = true;
+            verified = true;
             return opened;
         } catch (SQLException | IOException e) {
             throw new AgentException(
@@ -79,7 +79,7 @@ public final class SqliteFile implements AutoCloseable {
                     file + " cannot be read: " + e.getMessage() + ".",
                     "If the file is a copy, copy its -wal file too. Run the command as the file's owner or as root.");
         } finally {
-            if (opened != null && !sound) {
+            if (opened != null && !verified) {
                 opened.close();
             }
         }
@@ -139,7 +139,7 @@ public final class SqliteFile implements AutoCloseable {
     }
 
     Schema schema() throws SQLException {
-        Set<String> parts =
+        Set<String> shadowTables =
                 new HashSet<>(rows("SELECT name FROM pragma_table_list WHERE type = 'shadow'", r -> r.getString(1)));
         List<SourceTable> tables = new ArrayList<>();
         List<String> others = new ArrayList<>();
@@ -148,7 +148,7 @@ public final class SqliteFile implements AutoCloseable {
                         + " AND name <> '" + INTERNAL_TABLE + "'"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
-            if (parts.contains(each[2])) {
+            if (shadowTables.contains(each[2])) {
                 continue; // skip shadow tables: SQLite creates them with their virtual table
             }
             if (each[0].equals("table")) {
@@ -185,8 +185,8 @@ public final class SqliteFile implements AutoCloseable {
                         "SELECT wr FROM pragma_table_list WHERE schema = 'main' AND name = " + text(name, '\''),
                         row -> row.getInt(1))
                 .contains(1);
-        boolean numbered = key.size() == 1 && key.get(0).type().equalsIgnoreCase("INTEGER");
-        String rowid = withoutRowid || numbered ? null : rowidOf(all);
+        boolean hasRowidAlias = key.size() == 1 && key.get(0).type().equalsIgnoreCase("INTEGER");
+        String rowid = withoutRowid || hasRowidAlias ? null : rowidOf(all);
         List<String> order = rowid != null
                 ? List.of(rowid)
                 : key.isEmpty() ? columns : key.stream().map(Column::name).toList();

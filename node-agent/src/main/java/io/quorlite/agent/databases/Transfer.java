@@ -179,17 +179,17 @@ public final class Transfer implements AutoCloseable {
     private void fillTogether(List<SourceTable> tables) throws SQLException {
         StringBuilder all = new StringBuilder("PRAGMA defer_foreign_keys = ON;");
         for (SourceTable table : tables) {
-            String meanwhile = Names.quoted("import of " + table.name());
+            String stagingTable = Names.quoted("import of " + table.name());
             String columns = IntStream.range(0, table.values().size())
                     .mapToObj(i -> "c" + i)
                     .collect(Collectors.joining(", "));
-            target.execute("CREATE TABLE " + meanwhile + " (number INTEGER PRIMARY KEY, " + columns + ")");
+            target.execute("CREATE TABLE " + stagingTable + " (number INTEGER PRIMARY KEY, " + columns + ")");
             fill(
                     table,
-                    "INSERT INTO " + meanwhile + " VALUES (?"
+                    "INSERT INTO " + stagingTable + " VALUES (?"
                             + ", ?".repeat(table.values().size()) + ")",
                     true);
-            all.append(table.insert() + "SELECT " + columns + " FROM " + meanwhile + " ORDER BY number;");
+            all.append(table.insert() + "SELECT " + columns + " FROM " + stagingTable + " ORDER BY number;");
         }
         for (SourceTable table : tables) {
             all.append("DROP TABLE " + Names.quoted("import of " + table.name()) + ";");

@@ -112,7 +112,7 @@ public final class DemoWorkload implements AutoCloseable {
         int node = client;
         for (long number = 0; !stopped; number++) {
             node = write(client, number, node);
-            readAtOnce(client, number, (int) ((node + number) % channels.size()));
+            checkReadAfterWrite(client, number, (int) ((node + number) % channels.size()));
             pause();
         }
     }
@@ -154,7 +154,7 @@ public final class DemoWorkload implements AutoCloseable {
     }
 
     /** Checks that an acknowledged write is immediately visible on the given node. */
-    private void readAtOnce(int client, long number, int node) {
+    private void checkReadAfterWrite(int client, long number, int node) {
         ByteString key = key(client, number);
         try {
             RangeResponse found = KVGrpc.newBlockingStub(channels.get(node))
@@ -202,12 +202,12 @@ public final class DemoWorkload implements AutoCloseable {
     public synchronized Stats stats() {
         Count now = new Count(System.nanoTime(), total, waitedNanos);
         long writes = now.writes() - last.writes();
-        Stats figures = new Stats(
+        Stats stats = new Stats(
                 total,
                 writes * 1e9 / Math.max(1, now.atNanos() - last.atNanos()),
                 writes == 0 ? 0 : (now.waitedNanos() - last.waitedNanos()) / 1e6 / writes);
         last = now;
-        return figures;
+        return stats;
     }
 
     private synchronized long[] snapshot() {

@@ -113,7 +113,7 @@ public record AdminResponse(int status, String body) {
             head.append("Content-Type: application/json\r\n");
         }
         ByteArrayOutputStream request = new ByteArrayOutputStream();
-        request.write(ended(head, content.length));
+        request.write(finishHeaders(head, content.length));
         request.write(content);
         out.write(request.toByteArray());
         out.flush();
@@ -133,7 +133,7 @@ public record AdminResponse(int status, String body) {
             InputStream in, OutputStream out, String host, String method, String path, Sender sender)
             throws IOException {
         StringBuilder head = start(host, method, path).append("Expect: 100-continue\r\n");
-        out.write(ended(head, sender.length()));
+        out.write(finishHeaders(head, sender.length()));
         out.flush();
         String[] first = head(in).split("\r\n");
         if (status(first) != CONTINUE) {
@@ -175,7 +175,7 @@ public record AdminResponse(int status, String body) {
                 .append("\r\nConnection: close\r\nAccept: application/json\r\n");
     }
 
-    private static byte[] ended(StringBuilder head, long length) {
+    private static byte[] finishHeaders(StringBuilder head, long length) {
         return head.append("Content-Length: ")
                 .append(length)
                 .append("\r\n\r\n")

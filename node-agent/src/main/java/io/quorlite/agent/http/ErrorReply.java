@@ -19,13 +19,13 @@ public record ErrorReply(
         return code != null && message != null;
     }
 
-    public static ErrorReply of(AgentException refusal) {
+    public static ErrorReply of(AgentException error) {
         return new ErrorReply(
                 "Error",
-                refusal.code(),
-                refusal.exitCode().number(),
-                String.valueOf(refusal.getMessage()),
-                refusal.hint().isEmpty() ? null : refusal.hint());
+                error.code(),
+                error.exitCode().number(),
+                String.valueOf(error.getMessage()),
+                error.hint().isEmpty() ? null : error.hint());
     }
 
     public AgentException toException() {

@@ -55,40 +55,40 @@ public record DirectoryFacts(DataFolder folder) {
         }
 
         @Override
-        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes its) {
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
             return add(directory);
         }
 
         @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes its) {
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             return add(file);
         }
 
         @Override
-        public FileVisitResult visitFileFailed(Path file, IOException why) throws IOException {
+        public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
             if (file.equals(root)) {
-                throw why;
+                throw failure;
             }
             return add(file);
         }
 
         @Override
-        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException why) {
+        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) {
             return FileVisitResult.CONTINUE;
         }
     }
 
     private static String described(Path file) {
         try {
-            PosixFileAttributes its = Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return String.format(
                     "%s%s %-10s %12d %s %s%n",
-                    its.isDirectory() ? "d" : its.isSymbolicLink() ? "l" : "-",
-                    PosixFilePermissions.toString(its.permissions()),
-                    its.owner().getName(),
-                    its.size(),
-                    its.lastModifiedTime(),
-                    its.isDirectory() ? file + "/" : file);
+                    attributes.isDirectory() ? "d" : attributes.isSymbolicLink() ? "l" : "-",
+                    PosixFilePermissions.toString(attributes.permissions()),
+                    attributes.owner().getName(),
+                    attributes.size(),
+                    attributes.lastModifiedTime(),
+                    attributes.isDirectory() ? file + "/" : file);
         } catch (NoSuchFileException e) {
             return ""; // the running node deleted the file in the meantime
         } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * secrets; this class guards against text that other software wrote to a log, such as a full command line.
  */
 final class Redaction {
-    private static final String LEFT_OUT = "[redacted]";
+    private static final String REDACTED = "[redacted]";
 
     /** Matches a private key in PEM format, even if its END line is missing. */
     private static final Pattern KEY = Pattern.compile(
@@ -36,13 +36,13 @@ final class Redaction {
     private Redaction() {}
 
     static String of(String text) {
-        String left = KEY.matcher(text).replaceAll(LEFT_OUT);
-        left = TOKEN.matcher(left).replaceAll(LEFT_OUT);
-        left = PLAIN_TOKEN.matcher(left).replaceAll("$1" + LEFT_OUT + "$2");
-        left = IN_ADDRESS.matcher(left).replaceAll("$1" + LEFT_OUT + "@");
-        left = OPTION.matcher(left).replaceAll("$1" + LEFT_OUT);
-        return NAMED.matcher(left)
+        String redacted = KEY.matcher(text).replaceAll(REDACTED);
+        redacted = TOKEN.matcher(redacted).replaceAll(REDACTED);
+        redacted = PLAIN_TOKEN.matcher(redacted).replaceAll("$1" + REDACTED + "$2");
+        redacted = IN_ADDRESS.matcher(redacted).replaceAll("$1" + REDACTED + "@");
+        redacted = OPTION.matcher(redacted).replaceAll("$1" + REDACTED);
+        return NAMED.matcher(redacted)
                 .replaceAll(found -> Matcher.quoteReplacement(
-                        found.group(1) + (found.group(2).startsWith("\"") ? '"' + LEFT_OUT + '"' : LEFT_OUT)));
+                        found.group(1) + (found.group(2).startsWith("\"") ? '"' + REDACTED + '"' : REDACTED)));
     }
 }

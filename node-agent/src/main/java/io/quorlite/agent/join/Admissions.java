@@ -73,13 +73,13 @@ public final class Admissions {
     private final ClusterMembers members;
     private final ClusterState state;
     private final JoinTokens tokens;
-    private final CaRecords authorities;
+    private final CaRecords caRecords;
     private final KeyEncryptionKeys keys;
     private final ClusterVersion version;
     private final Settings settings;
     private final InstantSource clock;
     private final Preconditions preconditions;
-    private final JoinRateLimiter guesses = new JoinRateLimiter();
+    private final JoinRateLimiter rateLimiter = new JoinRateLimiter();
     private final SecureRandom random = new SecureRandom();
 
     /**
@@ -102,7 +102,7 @@ public final class Admissions {
         this.members = members;
         this.state = state;
         this.tokens = new JoinTokens(records, settings.clusterId(), clock);
-        this.authorities = new CaRecords(records);
+        this.caRecords = new CaRecords(records);
         this.keys = keys;
         this.version = version;
         this.settings = settings;
@@ -123,7 +123,7 @@ public final class Admissions {
      */
     public JoinGrant admit(JoinRequest request, String from) {
         long nowNanos = System.nanoTime();
-        if (guesses.isExceeded(from, nowNanos)) {
+        if (rateLimiter.isExceeded(from, nowNanos)) {
             throw new AgentException(
                     ExitCode.TOKEN,
                     "TOO_MANY_TRIES",
@@ -163,7 +163,7 @@ public final class Admissions {
      *     checks must be repeated
      */
     private @Nullable JoinGrant attempt(CheckedRequest request, String from, long nowNanos) {
-        long turn = records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
+        long conflictVersion = records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
         JoinTokens.Found token = tokens.verified(request.tokenId(), request.secret())
                 .orElseThrow(() -> unknownToken(request, from, nowNanos));
         long earlier = preconditions.earlierMemberId(request, token.token()).orElse(0L);
@@ -184,7 +184,7 @@ public final class Admissions {
         if (earlier == 0 || records.get(PendingJoin.recordName(memberId)).isPresent()) {
             changes.add(new Change(PendingJoin.recordName(memberId), PkiRecordJson.write(joining(request, memberId))));
         }
-        List<Condition> conditions = new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, turn), token.unchanged()));
+        List<Condition> conditions = new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, conflictVersion), token.unchanged()));
         if (isOlder(request.version())) {
             // Make this join conflict with a concurrent upgrade finalization, which might enable features that the
             // older joining node does not understand.
@@ -204,13 +204,13 @@ public final class Admissions {
     }
 
     private boolean isOlder(String theirs) {
-        Optional<Release> newcomer = Release.of(theirs);
+        Optional<Release> joiningVersion = Release.of(theirs);
         Optional<Release> own = Release.of(settings.version());
-        return newcomer.isPresent() && own.isPresent() && newcomer.get().compareTo(own.get()) < 0;
+        return joiningVersion.isPresent() && own.isPresent() && joiningVersion.get().compareTo(own.get()) < 0;
     }
 
     private AgentException unknownToken(CheckedRequest request, String from, long nowNanos) {
-        guesses.wrong(from, nowNanos);
+        rateLimiter.wrong(from, nowNanos);
         LOG.warn("rejected a join request from {}: invalid token with ID {}", from, request.tokenId());
         return new AgentException(
                 ExitCode.TOKEN,
@@ -249,7 +249,7 @@ public final class Admissions {
 
     private Issue issue(KeyEncryptionKey kek, CheckedRequest request, long memberId) {
         try {
-            return authorities.issue(
+            return caRecords.issue(
                     kek,
                     request.key(),
                     LeafIdentity.node(settings.clusterId(), memberId, request.name()),
@@ -292,7 +292,7 @@ public final class Admissions {
                 LeafIdentity.hex(settings.clusterId()),
                 LeafIdentity.hex(memberId),
                 Pem.of(issue.chain()),
-                Pem.of(authorities.trusted()),
+                Pem.of(caRecords.trusted()),
                 kek.text(),
                 settings.version(),
                 members.all().stream()

@@ -34,21 +34,21 @@ final class Commits {
         try {
             return future.get(MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw refusal(e.getCause());
+            throw toAgentException(e.getCause());
         } catch (TimeoutException e) {
-            throw unknown();
+            throw outcomeUnknown();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AgentException(ExitCode.INTERRUPTED, "interrupted while waiting for the cluster");
         }
     }
 
-    static AgentException refusal(@Nullable Throwable failure) {
-        if (!(failure instanceof DatastoreException refused)) {
+    static AgentException toAgentException(@Nullable Throwable failure) {
+        if (!(failure instanceof DatastoreException datastoreError)) {
             return new AgentException(ExitCode.INTERNAL_ERROR, String.valueOf(failure));
         }
-        return switch (refused.kind()) {
-            case OUTCOME_UNKNOWN, TIMEOUT -> unknown();
+        return switch (datastoreError.kind()) {
+            case OUTCOME_UNKNOWN, TIMEOUT -> outcomeUnknown();
             case NO_LEADER, LEADER_CHANGED ->
                 new AgentException(
                         ExitCode.NO_LEADER,
@@ -57,11 +57,11 @@ final class Commits {
                         "To find the cause: node-agent status");
             default ->
                 new AgentException(
-                        ExitCode.INTERNAL_ERROR, refused.kind().name(), String.valueOf(refused.getMessage()), "");
+                        ExitCode.INTERNAL_ERROR, datastoreError.kind().name(), String.valueOf(datastoreError.getMessage()), "");
         };
     }
 
-    private static AgentException unknown() {
+    private static AgentException outcomeUnknown() {
         return new AgentException(
                 ExitCode.TIMEOUT,
                 "OUTCOME_UNKNOWN",

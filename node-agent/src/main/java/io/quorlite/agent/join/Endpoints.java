@@ -72,10 +72,10 @@ final class Endpoints {
         BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
         Connecting connecting = new Connecting(attempts);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        List<AgentException> refusals = new ArrayList<>();
+        List<AgentException> errors = new ArrayList<>();
         int started = 0;
         try {
-            while (refusals.size() < endpoints.size() && System.nanoTime() < deadlineNanos) {
+            while (errors.size() < endpoints.size() && System.nanoTime() < deadlineNanos) {
                 if (started < endpoints.size()) {
                     connecting.start(endpoints.get(started++));
                 }
@@ -89,7 +89,7 @@ final class Endpoints {
                     return attempt.connected();
                 }
                 if (attempt.refusal() != null) {
-                    refusals.add(attempt.refusal());
+                    errors.add(attempt.refusal());
                 }
             }
         } catch (InterruptedException e) {
@@ -98,13 +98,13 @@ final class Endpoints {
         } finally {
             connecting.closeLosers();
         }
-        throw mostRelevantError(refusals);
+        throw mostRelevantError(errors);
     }
 
     /** Runs each connection attempt on its own thread, and closes the connections that the caller does not use. */
     private final class Connecting {
         private final BlockingQueue<Attempt> attempts;
-        private boolean over;
+        private boolean finished;
 
         Connecting(BlockingQueue<Attempt> attempts) {
             this.attempts = attempts;
@@ -117,7 +117,7 @@ final class Endpoints {
         }
 
         private synchronized void done(Attempt attempt) {
-            if (over) {
+            if (finished) {
                 closeQuietly(attempt);
             } else {
                 attempts.add(attempt);
@@ -129,7 +129,7 @@ final class Endpoints {
          * close their connections when they complete.
          */
         synchronized void closeLosers() {
-            over = true;
+            finished = true;
             attempts.forEach(Endpoints::closeQuietly);
         }
     }
@@ -153,11 +153,11 @@ final class Endpoints {
             socket.setSoTimeout(RESPONSE_MILLIS_MAX);
             return new Attempt(new Connected(endpoint, socket), null);
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            return new Attempt(null, refusal(endpoint, trust, e));
+            return new Attempt(null, connectError(endpoint, trust, e));
         }
     }
 
-    private AgentException refusal(PeerAddress endpoint, PinnedTrust trust, Exception failure) {
+    private AgentException connectError(PeerAddress endpoint, PinnedTrust trust, Exception failure) {
         if (trust.presented().isPresent() && !trust.sawPin()) {
             return new AgentException(
                     ExitCode.IDENTITY,
@@ -210,16 +210,16 @@ final class Endpoints {
         return problem;
     }
 
-    private AgentException mostRelevantError(List<AgentException> refusals) {
-        for (AgentException refusal : refusals) {
-            if (refusal.exitCode() == ExitCode.IDENTITY) {
-                return refusal;
+    private AgentException mostRelevantError(List<AgentException> errors) {
+        for (AgentException error : errors) {
+            if (error.exitCode() == ExitCode.IDENTITY) {
+                return error;
             }
         }
-        String each = refusals.isEmpty()
+        String each = errors.isEmpty()
                 ? endpoints.stream().map(PeerAddress::toString).collect(Collectors.joining(", ")) + " (timeout)"
-                : refusals.stream()
-                        .map(refusal -> String.valueOf(refusal.getMessage()))
+                : errors.stream()
+                        .map(error -> String.valueOf(error.getMessage()))
                         .collect(Collectors.joining(", "));
         return new AgentException(
                 ExitCode.UNREACHABLE,

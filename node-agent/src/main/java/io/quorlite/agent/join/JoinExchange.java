@@ -58,24 +58,24 @@ public final class JoinExchange {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         AgentException unknown = null;
         while (true) {
-            AgentException refusal;
+            AgentException error;
             try {
                 return sendOnce(requests, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
             } catch (AgentException e) {
-                refusal = e;
+                error = e;
             }
-            unknown = refusal.exitCode() == ExitCode.TIMEOUT ? refusal : unknown;
+            unknown = error.exitCode() == ExitCode.TIMEOUT ? error : unknown;
             // If an earlier attempt had an unknown outcome, keep retrying even though no member is reachable now: the
             // cluster may already have admitted this node.
-            boolean again = refusal.exitCode() == ExitCode.TIMEOUT
-                    || refusal.exitCode() == ExitCode.NO_LEADER
-                    || refusal.code().equals("BUSY") // conflict with other nodes that are joining concurrently
-                    || (refusal.exitCode() == ExitCode.UNREACHABLE && unknown != null);
-            if (!again) {
-                throw refusal.exitCode() == ExitCode.UNREACHABLE ? expired().orElse(refusal) : refusal;
+            boolean retry = error.exitCode() == ExitCode.TIMEOUT
+                    || error.exitCode() == ExitCode.NO_LEADER
+                    || error.code().equals("BUSY") // conflict with other nodes that are joining concurrently
+                    || (error.exitCode() == ExitCode.UNREACHABLE && unknown != null);
+            if (!retry) {
+                throw error.exitCode() == ExitCode.UNREACHABLE ? expired().orElse(error) : error;
             }
             if (System.nanoTime() - deadlineNanos > -TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
-                throw unknown != null ? unknown : refusal;
+                throw unknown != null ? unknown : error;
             }
             pause();
         }

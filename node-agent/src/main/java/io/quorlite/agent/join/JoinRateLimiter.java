@@ -27,17 +27,17 @@ final class JoinRateLimiter {
     };
 
     synchronized boolean isExceeded(String address, long nowNanos) {
-        Failures here = wrong.get(address);
-        return here != null && nowNanos - here.sinceNanos < SECOND_NANOS && here.count >= FAILURES_PER_SECOND_MAX;
+        Failures failures = wrong.get(address);
+        return failures != null && nowNanos - failures.sinceNanos < SECOND_NANOS && failures.count >= FAILURES_PER_SECOND_MAX;
     }
 
     synchronized void wrong(String address, long nowNanos) {
-        Failures here = wrong.remove(address); // reinserted below as the most recent entry
-        if (here == null || nowNanos - here.sinceNanos >= SECOND_NANOS) {
-            here = new Failures();
-            here.sinceNanos = nowNanos;
+        Failures failures = wrong.remove(address); // reinserted below as the most recent entry
+        if (failures == null || nowNanos - failures.sinceNanos >= SECOND_NANOS) {
+            failures = new Failures();
+            failures.sinceNanos = nowNanos;
         }
-        here.count++;
-        wrong.put(address, here);
+        failures.count++;
+        wrong.put(address, failures);
     }
 }

@@ -94,12 +94,12 @@ public final class JoinReconciler implements AutoCloseable {
      * or rolls it back after its deadline.
      */
     void reconcile() {
-        List<SystemRecord> onTheirWay = records.list(PendingJoin.RECORDS);
-        if (onTheirWay.isEmpty() || state.leaderId() != state.memberId()) {
+        List<SystemRecord> pendingJoins = records.list(PendingJoin.RECORDS);
+        if (pendingJoins.isEmpty() || state.leaderId() != state.memberId()) {
             addAttempts.clear();
             return;
         }
-        for (SystemRecord found : onTheirWay) {
+        for (SystemRecord found : pendingJoins) {
             PendingJoin joining = PkiRecordJson.read(found, PendingJoin.class);
             Optional<Member> member = members.all().stream()
                     .filter(each -> each.id() == joining.id())

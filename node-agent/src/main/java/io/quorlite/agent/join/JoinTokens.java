@@ -114,7 +114,7 @@ public final class JoinTokens {
      * @param endpoints the members' admin API addresses, in the order in which a joining node should try them; only the
      *     first {@code JoinToken.ENDPOINTS_MAX} are used
      */
-    public JoinToken create(CreateRequest wish, List<PeerAddress> endpoints) {
+    public JoinToken create(CreateRequest request, List<PeerAddress> endpoints) {
         if (endpoints.isEmpty()) {
             throw new AgentException(
                     ExitCode.CONFLICT,
@@ -133,10 +133,10 @@ public final class JoinTokens {
                             + " days after it expires. To list the tokens: node-agent token list");
         }
         for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible
-            JoinToken token = generate(wish, endpoints, now);
+            JoinToken token = generate(request, endpoints, now);
             String name = TokenRecord.recordName(token.id());
             List<Change> all = new ArrayList<>(changes);
-            all.add(new Change(name, PkiRecordJson.write(recordOf(token, wish, now))));
+            all.add(new Change(name, PkiRecordJson.write(recordOf(token, request, now))));
             if (Commits.commit(records, new SystemTxn(List.of(new Condition(name, 0)), all))) {
                 return token;
             }
@@ -144,7 +144,7 @@ public final class JoinTokens {
         throw new AgentException(ExitCode.INTERNAL_ERROR, "cannot generate an unused token ID");
     }
 
-    private JoinToken generate(CreateRequest wish, List<PeerAddress> endpoints, Instant now) {
+    private JoinToken generate(CreateRequest request, List<PeerAddress> endpoints, Instant now) {
         List<SpkiPin> pins = new CaRecords(records)
                 .trusted().stream().limit(JoinToken.PINS_MAX).map(SpkiPin::of).toList();
         if (pins.isEmpty()) {
@@ -158,25 +158,25 @@ public final class JoinTokens {
                 random,
                 clusterId,
                 pins,
-                wish.role(),
-                Instant.ofEpochSecond(now.plus(wish.ttl()).getEpochSecond()),
+                request.role(),
+                Instant.ofEpochSecond(now.plus(request.ttl()).getEpochSecond()),
                 endpoints.stream().distinct().limit(JoinToken.ENDPOINTS_MAX).toList());
     }
 
-    private static TokenRecord recordOf(JoinToken token, CreateRequest wish, Instant now) {
+    private static TokenRecord recordOf(JoinToken token, CreateRequest request, Instant now) {
         return new TokenRecord(
                 token.id().toString(),
                 HexFormat.of().formatHex(token.secret().sha256().unsafeArray()),
-                wish.role(),
-                wish.name(),
-                wish.description(),
-                wish.createdBy(),
+                request.role(),
+                request.name(),
+                request.description(),
+                request.createdBy(),
                 now.getEpochSecond(),
                 token.expires().getEpochSecond(),
-                wish.uses(),
+                request.uses(),
                 List.of(),
                 0,
-                wish.madeBy() == 0 ? null : LeafIdentity.hex(wish.madeBy()));
+                request.madeBy() == 0 ? null : LeafIdentity.hex(request.madeBy()));
     }
 
     /**

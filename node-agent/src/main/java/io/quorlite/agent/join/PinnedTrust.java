@@ -55,18 +55,18 @@ final class PinnedTrust extends X509ExtendedTrustManager {
 
     private X509ExtendedTrustManager verifier(X509Certificate[] chain) throws CertificateException {
         presented = SpkiPin.of(chain[chain.length - 1]);
-        List<X509Certificate> authorities = Arrays.stream(chain)
+        List<X509Certificate> pinnedCas = Arrays.stream(chain)
                 .filter(certificate -> certificate.getBasicConstraints() >= 0)
                 .filter(certificate -> pins.contains(SpkiPin.of(certificate)))
                 .toList();
-        if (authorities.isEmpty()) {
+        if (pinnedCas.isEmpty()) {
             throw new CertificateException(
                     "no certificate in the server's chain matches a CA pinned in the join token");
         }
         pinned = true;
         requireNode(chain[0]);
         ReloadingIdentity identity = new ReloadingIdentity(clock);
-        identity.setTrustedCas(authorities);
+        identity.setTrustedCas(pinnedCas);
         return identity.tls().trustManager();
     }
 

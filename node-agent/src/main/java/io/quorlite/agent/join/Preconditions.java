@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 final class Preconditions {
     /** A voter counts as reachable if the leader has heard from it within this time. */
-    private static final long SILENT_MILLIS_MAX = 3_000;
+    private static final long UNREACHABLE_MILLIS = 3_000;
 
     private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
     private static final long DISK_SPARE_BYTES = 64L << 20;
@@ -74,7 +74,7 @@ final class Preconditions {
 
     private void requireUsableToken(TokenRecord token, long memberId, CheckedRequest request) {
         Instant now = clock.instant();
-        String again = " Create a new one: " + Suggestion.on("a member", "add-node");
+        String newTokenHint = " Create a new one: " + Suggestion.on("a member", "add-node");
         if (memberId != 0 && !token.isRevoked()) {
             return; // the node was already admitted with this token
         }
@@ -85,18 +85,18 @@ final class Preconditions {
             throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_EXPIRED",
-                    "Token " + token.id() + " expired " + ApproximateDuration.text(ago) + " ago." + again,
+                    "Token " + token.id() + " expired " + ApproximateDuration.text(ago) + " ago." + newTokenHint,
                     "");
         }
         if (token.isRevoked()) {
             throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_REVOKED",
-                    "Token " + token.id() + " was revoked at " + timeOfDay(token.revokedAt()) + "." + again,
+                    "Token " + token.id() + " was revoked at " + timeOfDay(token.revokedAt()) + "." + newTokenHint,
                     "");
         }
         if (token.uses().size() >= token.maxUses()) {
-            throw used(token, again);
+            throw used(token, newTokenHint);
         }
         if (token.name() != null && !token.name().equals(request.name())) {
             throw new AgentException(
@@ -108,16 +108,16 @@ final class Preconditions {
         }
     }
 
-    private static AgentException used(TokenRecord token, String again) {
+    private static AgentException used(TokenRecord token, String newTokenHint) {
         TokenRecord.Use last = token.uses().get(token.uses().size() - 1);
         String by = last.name() + " (" + last.address() + ") at " + timeOfDay(last.at());
         return new AgentException(
                 ExitCode.TOKEN,
                 "TOKEN_USED",
                 token.maxUses() == 1
-                        ? "Token " + token.id() + " was already used by " + by + "." + again
+                        ? "Token " + token.id() + " was already used by " + by + "." + newTokenHint
                         : "Token " + token.id() + " was already used " + token.maxUses() + " times, last by " + by + "."
-                                + again,
+                                + newTokenHint,
                 "");
     }
 
@@ -136,7 +136,7 @@ final class Preconditions {
         }
         Release cluster = clusterVersion.current();
         int minors = Release.of(theirs)
-                .map(newcomer -> newcomer.minor() - cluster.minor())
+                .map(joiningVersion -> joiningVersion.minor() - cluster.minor())
                 .orElse(0);
         if (minors < 0 || minors > 1) {
             throw new AgentException(
@@ -191,16 +191,16 @@ final class Preconditions {
      * check gives a clearer error.
      */
     private void requireQuorum() {
-        Map<Long, Long> silent = members.progress().stream()
+        Map<Long, Long> millisSinceContact = members.progress().stream()
                 .collect(Collectors.toMap(MemberProgress::memberId, MemberProgress::silentMillis));
         List<Member> voters =
                 members.all().stream().filter(member -> !member.learner()).toList();
         List<String> reachable = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (Member voter : voters) {
-            boolean here = voter.id() == state.memberId()
-                    || silent.getOrDefault(voter.id(), Long.MAX_VALUE) <= SILENT_MILLIS_MAX;
-            (here ? reachable : missing).add(voter.name());
+            boolean isReachable = voter.id() == state.memberId()
+                    || millisSinceContact.getOrDefault(voter.id(), Long.MAX_VALUE) <= UNREACHABLE_MILLIS;
+            (isReachable ? reachable : missing).add(voter.name());
         }
         if (2 * reachable.size() <= voters.size()) {
             throw new AgentException(

@@ -75,13 +75,13 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
     }
 
     /** Logs the error with which the node exits or fails to start. */
-    public static void logFatal(AgentException refusal, Throwable failure) {
+    public static void logFatal(AgentException error, Throwable failure) {
         LoggerFactory.getLogger(RunningNode.class)
                 .atError()
                 .setCause(failure instanceof AgentException ? null : failure)
-                .addKeyValue("code", refusal.code())
-                .addKeyValue(JsonLogLayout.EXIT_CODE, refusal.exitCode().number())
-                .log(refusal.text());
+                .addKeyValue("code", error.code())
+                .addKeyValue(JsonLogLayout.EXIT_CODE, error.exitCode().number())
+                .log(error.text());
     }
 
     /**

@@ -39,7 +39,7 @@ public final class BackgroundProcess {
     private static final Pattern LOG_LINE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT|\\s|$)");
 
     private static final String NOT_STARTED = "The node did not start";
-    private static final Duration CALL = Duration.ofSeconds(5);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Detects that a node's start has failed. */
     @FunctionalInterface
@@ -205,7 +205,7 @@ public final class BackgroundProcess {
         String last = "its admin API has not responded yet";
         while (System.nanoTime() < deadlineNanos) {
             try {
-                NodeStatus status = client.get("/v1/node", NodeStatus.class, CALL);
+                NodeStatus status = client.get("/v1/node", NodeStatus.class, CALL_TIMEOUT);
                 seen.accept(status);
                 if (status.ready() || !serving) {
                     return status;
@@ -239,14 +239,14 @@ public final class BackgroundProcess {
      */
     public static AgentException startFailure(int exitValue, List<String> lines, String log) {
         ExitCode exitCode = ExitCode.of(exitValue) == ExitCode.OK ? ExitCode.INTERNAL_ERROR : ExitCode.of(exitValue);
-        int spoken = lines.size();
-        while (spoken > 0 && !LOG_LINE.matcher(lines.get(spoken - 1)).find()) {
-            spoken--;
+        int exitMessageStart = lines.size();
+        while (exitMessageStart > 0 && !LOG_LINE.matcher(lines.get(exitMessageStart - 1)).find()) {
+            exitMessageStart--;
         }
         // Report only the error message that the process printed on exit. After an internal error, report the preceding
         // log lines too, because they may explain it.
-        if (spoken < lines.size() && (spoken == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
-            String words = String.join("\n", lines.subList(spoken, lines.size()));
+        if (exitMessageStart < lines.size() && (exitMessageStart == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
+            String words = String.join("\n", lines.subList(exitMessageStart, lines.size()));
             return new AgentException(
                     exitCode,
                     "START_FAILED",
@@ -291,14 +291,14 @@ public final class BackgroundProcess {
     public boolean stop(ProcessHandle process, Duration limit, Runnable waiting) throws InterruptedException {
         process.destroy();
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        long nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        long nextCallbackNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         while (isRunning(process)) {
             if (System.nanoTime() > deadlineNanos) {
                 return false;
             }
-            if (System.nanoTime() > nextWordNanos) {
+            if (System.nanoTime() > nextCallbackNanos) {
                 waiting.run();
-                nextWordNanos += TimeUnit.SECONDS.toNanos(5);
+                nextCallbackNanos += TimeUnit.SECONDS.toNanos(5);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -24,15 +24,15 @@ final class JdkLogBridge extends Handler {
     }
 
     @Override
-    public void publish(LogRecord told) {
-        org.slf4j.Logger log = LoggerFactory.getLogger(told.getLoggerName() == null ? "jdk" : told.getLoggerName());
-        int level = told.getLevel().intValue();
+    public void publish(LogRecord logRecord) {
+        org.slf4j.Logger log = LoggerFactory.getLogger(logRecord.getLoggerName() == null ? "jdk" : logRecord.getLoggerName());
+        int level = logRecord.getLevel().intValue();
         LoggingEventBuilder line = level >= Level.SEVERE.intValue()
                 ? log.atError()
                 : level >= Level.WARNING.intValue()
                         ? log.atWarn()
                         : level >= Level.INFO.intValue() ? log.atInfo() : log.atDebug();
-        line.setCause(told.getThrown()).log(FORMATTER.formatMessage(told));
+        line.setCause(logRecord.getThrown()).log(FORMATTER.formatMessage(logRecord));
     }
 
     @Override

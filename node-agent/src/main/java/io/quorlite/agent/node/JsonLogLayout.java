@@ -76,10 +76,10 @@ final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
         if (arguments == null || event.getMessage() == null) {
             return;
         }
-        Matcher place = PLACEHOLDER.matcher(event.getMessage());
-        for (int i = 0; i < arguments.length && place.find(); i++) {
-            if (place.group(1) != null && arguments[i] != null) {
-                fields.putIfAbsent(place.group(1), arguments[i]);
+        Matcher placeholder = PLACEHOLDER.matcher(event.getMessage());
+        for (int i = 0; i < arguments.length && placeholder.find(); i++) {
+            if (placeholder.group(1) != null && arguments[i] != null) {
+                fields.putIfAbsent(placeholder.group(1), arguments[i]);
             }
         }
     }

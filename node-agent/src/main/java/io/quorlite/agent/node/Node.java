@@ -66,7 +66,7 @@ final class Node implements AutoCloseable {
     private final RunningConfiguration configuration;
     private final Routes routes;
     private final CompletableFuture<Void> clusterReplaced;
-    private final Deque<AutoCloseable> parts;
+    private final Deque<AutoCloseable> components;
 
     private Node(
             Datastore store,
@@ -75,24 +75,24 @@ final class Node implements AutoCloseable {
             RunningConfiguration configuration,
             Routes routes,
             CompletableFuture<Void> clusterReplaced,
-            Deque<AutoCloseable> parts) {
+            Deque<AutoCloseable> components) {
         this.clusterReplaced = clusterReplaced;
         this.store = store;
         this.status = status;
         this.server = server;
         this.configuration = configuration;
         this.routes = routes;
-        this.parts = parts;
+        this.components = components;
     }
 
     /** Starts all components. If one fails to start, stops those that were already started. */
-    static Node start(NodeSettings settings, Configuration configuration, Supplier<Configuration> again)
+    static Node start(NodeSettings settings, Configuration configuration, Supplier<Configuration> reloader)
             throws IOException {
-        Deque<AutoCloseable> parts = new ArrayDeque<>();
+        Deque<AutoCloseable> components = new ArrayDeque<>();
         try {
-            return start(settings, configuration, again, parts);
+            return start(settings, configuration, reloader, components);
         } catch (IOException | RuntimeException e) {
-            closeAll(parts);
+            closeAll(components);
             throw e;
         }
     }
@@ -100,48 +100,48 @@ final class Node implements AutoCloseable {
     private static Node start(
             NodeSettings settings,
             Configuration configuration,
-            Supplier<Configuration> again,
-            Deque<AutoCloseable> parts)
+            Supplier<Configuration> reloader,
+            Deque<AutoCloseable> components)
             throws IOException {
         DataFolder folder = new DataFolder(settings.dataDirectory());
         Security security = settings.secured() ? Security.open(settings, folder) : null;
         if (security != null) {
             security.requireCurrentCluster();
         }
-        Datastore store = register(parts, Datastore.open(datastore(settings, folder, security)));
+        Datastore store = register(components, Datastore.open(datastore(settings, folder, security)));
         AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
         UpgradeCleanup.deleteOnFinalize(store, folder);
-        register(parts, RunFiles.create(folder));
+        register(components, RunFiles.create(folder));
         if (security != null) {
-            register(parts, security).begin(store);
+            register(components, security).begin(store);
         }
         LocalNode local = local(settings, store, security);
-        StatusSource status = register(parts, new StatusSource(local));
-        EtcdServer server = register(parts, EtcdServer.start(store, etcd(settings, folder, security)));
+        StatusSource status = register(components, new StatusSource(local));
+        EtcdServer server = register(components, EtcdServer.start(store, etcd(settings, folder, security)));
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)
                 .ifPresent(tracing -> server.calls()
                         .listener(register(
-                                parts,
+                                components,
                                 Traces.start(
                                         tracing.endpoint(), tracing.samplesPerMillion(), resourceAttributes(local)))));
         AdminRoutes.Secured secured = security == null || admissions == null
                 ? null
                 : new AdminRoutes.Secured(
-                        admissions, security.certificates(), register(parts, security.rotation(store)));
-        BackupScheduler keeper = register(
-                parts,
+                        admissions, security.certificates(), register(components, security.rotation(store)));
+        BackupScheduler backupScheduler = register(
+                components,
                 BackupScheduler.start(
                         store,
                         settings.name(),
                         folder.staging(),
                         BackupSettings.of(configuration, settings.dataDirectory())));
-        AutoCompaction compaction = register(parts, AutoCompaction.start(store, HistoryRetention.of(configuration)));
+        AutoCompaction compaction = register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
         RunningConfiguration running = new RunningConfiguration(
-                configuration, again, reloadableSettings(store, keeper, compaction, settings.dataDirectory()));
-        BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), keeper::settings);
+                configuration, reloader, reloadableSettings(store, backupScheduler, compaction, settings.dataDirectory()));
+        BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
-                parts, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
+                components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
         BackupRoute backups = new BackupRoute(
                 store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
@@ -156,20 +156,20 @@ final class Node implements AutoCloseable {
                 revision -> activity.record(
                         Event.Kind.BACKUP, "all data was restored from a backup; revisions continue from " + revision));
         StatusPage.add(routes, activity);
-        AdminServer admin = register(parts, new AdminServer(routes));
-        CompletableFuture<Void> over = new CompletableFuture<>();
+        AdminServer admin = register(components, new AdminServer(routes));
+        CompletableFuture<Void> replaced = new CompletableFuture<>();
         if (security != null && admissions != null) {
-            over = register(parts, security.watchOldCluster(store)).replaced();
-            JoinReconciler joining = register(parts, security.joinKeeper(store, admissions));
+            replaced = register(components, security.watchOldCluster(store)).replaced();
+            JoinReconciler joining = register(components, security.joinReconciler(store, admissions));
             joining.start();
             admin.listen(settings.listenAdmin(), security.certificates().tls(), security::caller);
             NodeRecord known = new NodeRecord(settings.name(), settings.adminAdvertise(), Version.current());
             String domain = settings.failureDomain();
-            register(parts, Registration.start(store, known, domain.isEmpty() ? null : domain));
+            register(components, Registration.start(store, known, domain.isEmpty() ? null : domain));
         }
         // open the Unix socket last, so that a client that can connect knows that all components have started
         admin.listen(folder.adminSocket());
-        return new Node(store, server, status, running, routes, over, parts);
+        return new Node(store, server, status, running, routes, replaced, components);
     }
 
     /** Returns the OpenTelemetry resource attributes that identify this node. */
@@ -183,7 +183,7 @@ final class Node implements AutoCloseable {
 
     /** Returns the settings that can change without a restart, each with the action that applies it. */
     private static Map<Key, Consumer<Configuration>> reloadableSettings(
-            Datastore store, BackupScheduler keeper, AutoCompaction compaction, Path dataDirectory) {
+            Datastore store, BackupScheduler backupScheduler, AutoCompaction compaction, Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
         changeable.put(Key.LOG_LEVEL, AgentLogging::setLevel);
         changeable.put(Key.LOG_FORMAT, AgentLogging::setFormat);
@@ -193,13 +193,13 @@ final class Node implements AutoCloseable {
             changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));
         }
         for (Key key : BackupSettings.KEYS) {
-            changeable.put(key, settings -> keeper.settings(BackupSettings.of(settings, dataDirectory)));
+            changeable.put(key, settings -> backupScheduler.settings(BackupSettings.of(settings, dataDirectory)));
         }
         return changeable;
     }
 
-    private static <T extends AutoCloseable> T register(Deque<AutoCloseable> parts, T part) {
-        parts.push(part);
+    private static <T extends AutoCloseable> T register(Deque<AutoCloseable> components, T part) {
+        components.push(part);
         return part;
     }
 
@@ -318,13 +318,13 @@ final class Node implements AutoCloseable {
 
     @Override
     public void close() {
-        closeAll(parts);
+        closeAll(components);
     }
 
-    private static void closeAll(Deque<AutoCloseable> parts) {
-        while (!parts.isEmpty()) {
+    private static void closeAll(Deque<AutoCloseable> components) {
+        while (!components.isEmpty()) {
             try {
-                parts.pop().close();
+                components.pop().close();
             } catch (Exception e) {
                 LOG.error("a node component failed to shut down cleanly", e);
             }

@@ -47,7 +47,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
 
     private final DataFolder folder;
     private final Datastore store;
-    private final SplitBrainCheck succession;
+    private final SplitBrainCheck splitBrainCheck;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread named = new Thread(task, "old-cluster");
@@ -59,10 +59,10 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private int leaderless;
     private int pollsUntilWarning;
 
-    private ReplacedClusterGuard(DataFolder folder, Datastore store, SplitBrainCheck succession, Peers known) {
+    private ReplacedClusterGuard(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, Peers known) {
         this.folder = folder;
         this.store = store;
-        this.succession = succession;
+        this.splitBrainCheck = splitBrainCheck;
         this.known = known;
     }
 
@@ -78,18 +78,18 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * @param self this node's identity, from its certificate
      * @throws AgentException if the cluster was replaced by {@code recover force-single}
      */
-    static void requireCurrent(DataFolder folder, LeafIdentity self, SplitBrainCheck succession)
+    static void requireCurrent(DataFolder folder, LeafIdentity self, SplitBrainCheck splitBrainCheck)
             throws IOException, InterruptedException {
         String clusterId = LeafIdentity.hex(self.clusterId());
         Path marker = folder.root().resolve(MARKER);
         if (Files.exists(marker)) {
             Marker ended = Json.read(Files.readString(marker), Marker.class);
             if (ended.clusterId().equals(clusterId)) {
-                throw refusal(folder, ended);
+                throw replacedError(folder, ended);
             }
         }
         Peers peers = Peers.read(folder);
-        Optional<Successor> successor = peers.clusterId().equals(clusterId) ? succession.find(peers) : Optional.empty();
+        Optional<Successor> successor = peers.clusterId().equals(clusterId) ? splitBrainCheck.find(peers) : Optional.empty();
         if (successor.isPresent()) {
             throw markReplaced(folder, new Marker(clusterId, successor.get()));
         }
@@ -97,14 +97,14 @@ final class ReplacedClusterGuard implements AutoCloseable {
 
     private static AgentException markReplaced(DataFolder folder, Marker ended) throws IOException {
         DurableFile.replace(folder.root().resolve(MARKER), Json.write(ended) + "\n");
-        return refusal(folder, ended);
+        return replacedError(folder, ended);
     }
 
     /**
      * Builds the error with which a node of a replaced cluster stops. Its text is a single line, because the command
      * that started the node shows only the last line of the node's log.
      */
-    private static AgentException refusal(DataFolder folder, Marker ended) {
+    private static AgentException replacedError(DataFolder folder, Marker ended) {
         Successor successor = ended.successor();
         return new AgentException(
                 ExitCode.CONFLICT,
@@ -123,9 +123,9 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * Starts checking periodically whether the running node's cluster has been replaced by
      * {@code recover force-single}.
      */
-    static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck succession)
+    static ReplacedClusterGuard watch(DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck)
             throws IOException {
-        ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, succession, Peers.read(folder));
+        ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, splitBrainCheck, Peers.read(folder));
         var unused = watch.thread.scheduleWithFixedDelay(watch::checkAndLog, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return watch;
     }
@@ -158,7 +158,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
             leaderless = 0;
             warnOfSplitBrain(now);
         } else if (++leaderless >= LEADERLESS_POLLS) {
-            Optional<Successor> successor = succession.find(now);
+            Optional<Successor> successor = splitBrainCheck.find(now);
             if (successor.isPresent() && store.status().replication().leaderId() == 0) {
                 replaced.completeExceptionally(markReplaced(folder, new Marker(now.clusterId(), successor.get())));
                 thread.shutdown();
@@ -171,14 +171,14 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * has a leader. Either cluster may have the newer writes, so an operator must decide which one to keep.
      */
     private void warnOfSplitBrain(Peers now) throws InterruptedException {
-        boolean silent = store.membership().progress().stream()
+        boolean anyUnreachable = store.membership().progress().stream()
                 .mapToLong(MemberProgress::silentMillis)
                 .anyMatch(millis -> millis > UNREACHABLE_MILLIS);
-        if (!silent || --pollsUntilWarning > 0) {
+        if (!anyUnreachable || --pollsUntilWarning > 0) {
             return;
         }
         pollsUntilWarning = POLLS_BETWEEN_WARNINGS;
-        succession
+        splitBrainCheck
                 .findIgnoringLeader(now)
                 .ifPresent(other -> LOG.error(
                         "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this"

@@ -42,10 +42,10 @@ public final class RunningNode {
     /**
      * Starts the node and blocks until it stops.
      *
-     * @param again rereads the configuration; called on SIGHUP and after {@code node-agent config set}
+     * @param reloader rereads the configuration; called on SIGHUP and after {@code node-agent config set}
      */
     public static ExitCode run(
-            NodeSettings settings, Configuration configuration, Supplier<Configuration> again, PrintWriter out)
+            NodeSettings settings, Configuration configuration, Supplier<Configuration> reloader, PrintWriter out)
             throws IOException, InterruptedException {
         AgentLogging.setLevel(configuration);
         AgentLogging.setOrigin(settings.name(), "");
@@ -58,7 +58,7 @@ public final class RunningNode {
                                 + " process writes",
                         folder.root(),
                         owner));
-        Node node = Node.start(settings, configuration, again);
+        Node node = Node.start(settings, configuration, reloader);
         HeapSizer.start();
         SighupHandler.on(() -> reload(node.configuration()));
         return new RunningNode(settings, node, out).run();
@@ -97,8 +97,8 @@ public final class RunningNode {
             // The store has stopped itself and rejects all requests, so the process only has to exit.
             if (e.getCause() instanceof RemovedFromClusterException removed) {
                 LOG.error("node {} is stopping: {}", settings.name(), removed.getMessage());
-            } else if (e.getCause() instanceof AgentException refusal) {
-                LOG.error("node {} is stopping: {}", settings.name(), refusal.getMessage());
+            } else if (e.getCause() instanceof AgentException error) {
+                LOG.error("node {} is stopping: {}", settings.name(), error.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {
                 // the store has already logged a one-line error
                 LOG.debug("node {} is stopping because the disk is full", settings.name(), e.getCause());
@@ -124,16 +124,16 @@ public final class RunningNode {
      * if the node stopped first.
      */
     private boolean awaitReady(CompletableFuture<?> ended) throws InterruptedException {
-        long nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        long nextMessageNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         while (!ended.isDone()) {
             if (node.isReady(POLL_MILLIS * 50)) {
                 return true;
             }
-            if (System.nanoTime() > nextWordNanos) {
+            if (System.nanoTime() > nextMessageNanos) {
                 print(String.format(
                         "node %s is waiting for a leader: the cluster has %d members, and a quorum must be running",
                         settings.name(), node.store().members().size()));
-                nextWordNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+                nextMessageNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -141,11 +141,11 @@ public final class RunningNode {
     }
 
     /** Prints a message to standard output, or logs it if the log format is JSON. */
-    private void print(String words) {
+    private void print(String message) {
         if (AgentLogging.isStructured()) {
-            LOG.atInfo().log(words);
+            LOG.atInfo().log(message);
         } else {
-            out.println(words);
+            out.println(message);
             out.flush();
         }
     }
@@ -156,7 +156,7 @@ public final class RunningNode {
         int members = cluster.members().size();
         int tolerated = cluster.faultTolerance();
         int voters = cluster.quorum().voters();
-        int answering = cluster.quorum().healthy();
+        int healthyVoters = cluster.quorum().healthy();
         String endpoint =
                 settings.listenClient().get(0).host() + ":" + node.server().port();
         String url = (settings.secured() ? "https://" : "http://") + endpoint;
@@ -169,7 +169,7 @@ public final class RunningNode {
                 settings.dataDirectory(),
                 members,
                 members == 1 ? "member" : "members",
-                answering == voters ? "" : " (" + answering + " of " + voters + " voters healthy)",
+                healthyVoters == voters ? "" : " (" + healthyVoters + " of " + voters + " voters healthy)",
                 tolerated,
                 tolerated == 1 ? "failure" : "failures"));
         if (AgentLogging.isStructured()) {

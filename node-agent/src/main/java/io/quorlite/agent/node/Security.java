@@ -42,7 +42,7 @@ final class Security implements AutoCloseable {
     private final NodeSettings settings;
     private final DataFolder folder;
     private final NodeSecurity certificates;
-    private volatile @Nullable CaRecords authorities; // null until the datastore is open
+    private volatile @Nullable CaRecords caRecords; // null until the datastore is open
 
     private Security(NodeSettings settings, DataFolder folder, NodeSecurity certificates) {
         this.settings = settings;
@@ -62,20 +62,20 @@ final class Security implements AutoCloseable {
      * access to the old cluster.
      */
     private static void setAsideForeignCertificates(DataFolder folder, PkiDirectory directory) throws IOException {
-        String data = folder.clusterId().orElse(null);
-        String shown = directory.hasNode()
+        String dataClusterId = folder.clusterId().orElse(null);
+        String certificateClusterId = directory.hasNode()
                 ? directory
                         .credentials(CertificateRole.NODE)
                         .flatMap(node -> LeafIdentity.of(node.certificate()))
                         .map(node -> LeafIdentity.hex(node.clusterId()))
                         .orElse(null)
                 : null;
-        if (data != null && shown != null && !data.equals(shown)) {
+        if (dataClusterId != null && certificateClusterId != null && !dataClusterId.equals(certificateClusterId)) {
             LOG.warn(
                     "the data belongs to cluster {} but the certificates to cluster {}: moved the"
                             + " certificates to {} and creating new ones",
-                    data,
-                    shown,
+                    dataClusterId,
+                    certificateClusterId,
                     directory.setAside());
         }
     }
@@ -102,7 +102,7 @@ final class Security implements AutoCloseable {
         Optional<LeafIdentity> self = certificates.certificate().flatMap(LeafIdentity::of);
         if (self.isPresent()) {
             try {
-                ReplacedClusterGuard.requireCurrent(folder, self.get(), succession());
+                ReplacedClusterGuard.requireCurrent(folder, self.get(), splitBrainCheck());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted during startup", e);
@@ -115,13 +115,13 @@ final class Security implements AutoCloseable {
      * for peer connections, which tolerates expired certificates, because a node that was down for a long time
      * especially needs this check.
      */
-    private SplitBrainCheck succession() {
+    private SplitBrainCheck splitBrainCheck() {
         return new SplitBrainCheck(
                 AdminServer.context(certificates.peerSecurity().identity()));
     }
 
     ReplacedClusterGuard watchOldCluster(Datastore store) throws IOException {
-        return ReplacedClusterGuard.watch(folder, store, succession());
+        return ReplacedClusterGuard.watch(folder, store, splitBrainCheck());
     }
 
     /**
@@ -144,7 +144,7 @@ final class Security implements AutoCloseable {
         ProvidedCa.delete(folder); // also deletes files left by an interrupted start
         certificates.attach(store.system(), renewal());
         store.membership().clearWithMember(new NodeCleanup(store.system(), InstantSource.system()));
-        authorities = new CaRecords(store.system());
+        caRecords = new CaRecords(store.system());
     }
 
     private @Nullable ClusterCa providedCa() throws IOException {
@@ -176,7 +176,7 @@ final class Security implements AutoCloseable {
                 InstantSource.system());
     }
 
-    JoinReconciler joinKeeper(Datastore store, Admissions admissions) {
+    JoinReconciler joinReconciler(Datastore store, Admissions admissions) {
         return new JoinReconciler(
                 store.system(),
                 store.membership(),
@@ -218,7 +218,7 @@ final class Security implements AutoCloseable {
     }
 
     private long owningMember(X509Certificate certificate, LeafIdentity identity) {
-        CaRecords known = authorities;
+        CaRecords known = caRecords;
         return identity.role() == CertificateRole.NODE
                 ? identity.memberId()
                 : known == null ? 0 : known.owningMember(certificate).orElse(0);

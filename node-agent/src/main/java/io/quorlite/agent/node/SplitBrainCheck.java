@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  * one. Methods block for some seconds at most. Thread-safe.
  */
 final class SplitBrainCheck {
-    private static final Duration CALL = Duration.ofMillis(1_500);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
     /**
      * The timeout of the TLS handshake with a peer. It is longer than the connect timeout, because the peer may be
      * busy, and a missed handshake would let this node vote in a cluster that has been replaced.
      */
-    private static final Duration HANDSHAKE = Duration.ofSeconds(5);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The timeout for asking peers whether the old cluster has a leader, which happens only after a member was found to
@@ -89,14 +89,14 @@ final class SplitBrainCheck {
     private @Nullable Successor probe(Peer peer, String clusterId) throws IOException {
         PeerAddress address = PeerAddress.parse(peer.peer());
         try (Socket connection = new Socket()) {
-            connection.connect(new InetSocketAddress(address.host(), address.port()), (int) CALL.toMillis());
-            connection.setSoTimeout((int) HANDSHAKE.toMillis());
+            connection.connect(new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
+            connection.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             try (SSLSocket secured =
                     (SSLSocket) tls.getSocketFactory().createSocket(connection, address.host(), address.port(), true)) {
                 secured.setEnabledProtocols(new String[] {"TLSv1.3"});
                 secured.startHandshake();
-                Certificate shown = secured.getSession().getPeerCertificates()[0];
-                return shown instanceof X509Certificate certificate ? successor(certificate, peer, clusterId) : null;
+                Certificate presented = secured.getSession().getPeerCertificates()[0];
+                return presented instanceof X509Certificate certificate ? successor(certificate, peer, clusterId) : null;
             }
         }
     }
@@ -107,14 +107,14 @@ final class SplitBrainCheck {
      * cluster ID if so, otherwise null. Does no I/O.
      */
     static @Nullable Successor successor(X509Certificate certificate, Peer asked, String clusterId) {
-        LeafIdentity shown = LeafIdentity.of(certificate).orElse(null);
-        if (shown == null
-                || shown.role() != CertificateRole.NODE
-                || !LeafIdentity.hex(shown.memberId()).equals(asked.id())
-                || LeafIdentity.hex(shown.clusterId()).equals(clusterId)) {
+        LeafIdentity presented = LeafIdentity.of(certificate).orElse(null);
+        if (presented == null
+                || presented.role() != CertificateRole.NODE
+                || !LeafIdentity.hex(presented.memberId()).equals(asked.id())
+                || LeafIdentity.hex(presented.clusterId()).equals(clusterId)) {
             return null;
         }
-        return new Successor(asked.name(), asked.peer(), LeafIdentity.hex(shown.clusterId()));
+        return new Successor(asked.name(), asked.peer(), LeafIdentity.hex(presented.clusterId()));
     }
 
     private boolean hasLeader(Peers peers) throws InterruptedException {
@@ -136,7 +136,7 @@ final class SplitBrainCheck {
     }
 
     /** Queries all peers in parallel and returns the non-null results. */
-    private static <T> List<T> queryAll(List<Peer> peers, PeerQuery<T> question) throws InterruptedException {
+    private static <T> List<T> queryAll(List<Peer> peers, PeerQuery<T> query) throws InterruptedException {
         if (peers.isEmpty()) {
             return List.of();
         }
@@ -147,10 +147,10 @@ final class SplitBrainCheck {
         });
         try {
             List<Future<@Nullable T>> asked = callers.invokeAll(peers.stream()
-                    .map(peer -> (Callable<@Nullable T>) () -> answer(question, peer))
+                    .map(peer -> (Callable<@Nullable T>) () -> queryOrNull(query, peer))
                     .toList());
             return asked.stream()
-                    .map(SplitBrainCheck::<T>now)
+                    .map(SplitBrainCheck::<T>resultOf)
                     .filter(Objects::nonNull)
                     .toList();
         } finally {
@@ -158,15 +158,15 @@ final class SplitBrainCheck {
         }
     }
 
-    private static <T> @Nullable T answer(PeerQuery<T> question, Peer peer) {
+    private static <T> @Nullable T queryOrNull(PeerQuery<T> query, Peer peer) {
         try {
-            return question.ask(peer);
+            return query.ask(peer);
         } catch (IOException | AgentException e) {
             return null; // the peer is unreachable or has no trusted certificate
         }
     }
 
-    private static <T> @Nullable T now(Future<@Nullable T> answered) {
+    private static <T> @Nullable T resultOf(Future<@Nullable T> answered) {
         try {
             return answered.get();
         } catch (ExecutionException | InterruptedException e) {

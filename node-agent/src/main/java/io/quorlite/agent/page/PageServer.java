@@ -103,23 +103,23 @@ public final class PageServer implements AutoCloseable {
             return new Response(200, "application/json", text);
         }
 
-        static Response error(int status, AgentException refusal) {
-            return new Response(status, "application/json", Json.write(ErrorReply.of(refusal)));
+        static Response error(int status, AgentException error) {
+            return new Response(status, "application/json", Json.write(ErrorReply.of(error)));
         }
     }
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Response answer;
+            Response response;
             try {
-                answer = respond(exchange);
+                response = respond(exchange);
             } catch (RuntimeException e) {
-                AgentException refusal = ErrorTranslator.toAgentException(e);
-                answer = Response.error(ErrorReply.of(refusal).status(), refusal);
+                AgentException error = ErrorTranslator.toAgentException(e);
+                response = Response.error(ErrorReply.of(error).status(), error);
             }
-            byte[] body = bytes(answer.text());
+            byte[] body = bytes(response.text());
             Map.of(
-                            "Content-Type", answer.contentType(),
+                            "Content-Type", response.contentType(),
                             "Content-Security-Policy", StatusPage.SECURITY_POLICY,
                             "Cross-Origin-Resource-Policy", "same-origin",
                             "X-Content-Type-Options", "nosniff",
@@ -129,7 +129,7 @@ public final class PageServer implements AutoCloseable {
             if (START.contains(exchange.getRequestURI().getPath())) {
                 exchange.getResponseHeaders().set("Location", StatusPage.PATH);
             }
-            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
+            exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
         }
     }
@@ -156,15 +156,15 @@ public final class PageServer implements AutoCloseable {
         if (part.isPresent()) {
             return new Response(200, part.get().contentType(), part.get().text());
         }
-        String asked = exchange.getRequestURI().toString();
-        if (!asked.equals(StatusPage.STATUS) && !ACTIVITY.matcher(asked).matches()) {
+        String target = exchange.getRequestURI().toString();
+        if (!target.equals(StatusPage.STATUS) && !ACTIVITY.matcher(target).matches()) {
             return Response.error(404, new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {
             return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command"
                     + " printed, including the part after #");
         }
-        return Response.json(node.apply(asked));
+        return Response.json(node.apply(target));
     }
 
     private boolean hasKey(HttpExchange exchange) {

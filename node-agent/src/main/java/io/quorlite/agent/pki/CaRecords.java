@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class CaRecords {
-    static final String AUTHORITIES = "pki/ca/";
+    static final String CA_RECORDS = "pki/ca/";
 
     private final SystemRecords records;
 
@@ -97,11 +97,11 @@ public final class CaRecords {
         }
     }
 
-    static CaRecord encrypted(ClusterCa authority, KeyEncryptionKey kek, State state) {
+    static CaRecord encrypted(ClusterCa ca, KeyEncryptionKey kek, State state) {
         Bytes key = EncryptedKey.encrypt(
-                kek, Pem.of(authority.key()).getBytes(StandardCharsets.UTF_8), purpose(authority.pin()));
+                kek, Pem.of(ca.key()).getBytes(StandardCharsets.UTF_8), purpose(ca.pin()));
         return new CaRecord(
-                Pem.of(List.of(authority.certificate())),
+                Pem.of(List.of(ca.certificate())),
                 Base64.getEncoder().encodeToString(key.unsafeArray()),
                 state,
                 null);
@@ -112,7 +112,7 @@ public final class CaRecords {
     }
 
     static String recordName(SpkiPin pin) {
-        return AUTHORITIES + pin.hex();
+        return CA_RECORDS + pin.hex();
     }
 
     /**
@@ -120,17 +120,17 @@ public final class CaRecords {
      * the CAs have not been replicated to this member yet.
      */
     public List<X509Certificate> trusted() {
-        List<X509Certificate> believed = new ArrayList<>();
-        for (SystemRecord found : records.list(AUTHORITIES)) {
-            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
-            believed.add(authority.state() == State.SIGNS ? 0 : believed.size(), authority.parsed());
+        List<X509Certificate> trustedCas = new ArrayList<>();
+        for (SystemRecord found : records.list(CA_RECORDS)) {
+            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            trustedCas.add(ca.state() == State.SIGNS ? 0 : trustedCas.size(), ca.parsed());
         }
-        return believed;
+        return trustedCas;
     }
 
     /** Returns an opaque identifier for each trusted CA. */
     public Set<String> names() {
-        return records.list(AUTHORITIES).stream().map(SystemRecord::name).collect(Collectors.toUnmodifiableSet());
+        return records.list(CA_RECORDS).stream().map(SystemRecord::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -138,13 +138,13 @@ public final class CaRecords {
      * CA yet.
      */
     public Optional<SpkiPin> signingPin() {
-        return signingRecord().map(authority -> SpkiPin.of(authority.parsed()));
+        return signingRecord().map(ca -> SpkiPin.of(ca.parsed()));
     }
 
     private Optional<CaRecord> signingRecord() {
-        return records.list(AUTHORITIES).stream()
+        return records.list(CA_RECORDS).stream()
                 .map(found -> PkiRecordJson.read(found, CaRecord.class))
-                .filter(authority -> authority.state() == State.SIGNS)
+                .filter(ca -> ca.state() == State.SIGNS)
                 .findFirst();
     }
 
@@ -204,20 +204,20 @@ public final class CaRecords {
      * Returns the CA whose public key hash is {@code pin}, with its decrypted private key. Returns empty if there is no
      * such CA, or if none of the key-encryption keys in {@code keks} decrypts its private key.
      */
-    Optional<ClusterCa> open(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
-        CaRecord authority = records.get(recordName(pin))
+    Optional<ClusterCa> decryptCa(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
+        CaRecord ca = records.get(recordName(pin))
                 .map(found -> PkiRecordJson.read(found, CaRecord.class))
                 .orElse(null);
         for (KeyEncryptionKey kek : keks) {
-            if (authority != null && authority.isDecryptableBy(kek)) {
-                return Optional.of(authority.decrypt(kek));
+            if (ca != null && ca.isDecryptableBy(kek)) {
+                return Optional.of(ca.decrypt(kek));
             }
         }
         return Optional.empty();
     }
 
     static Issue issue(
-            ClusterCa authority,
+            ClusterCa ca,
             PublicKey key,
             LeafIdentity identity,
             long keptBy,
@@ -225,10 +225,10 @@ public final class CaRecords {
             Instant now)
             throws CertificateException {
         X509Certificate certificate =
-                LeafCertificates.issue(authority, key, identity, settings.hosts(), settings.lifetime(), now);
+                LeafCertificates.issue(ca, key, identity, settings.hosts(), settings.lifetime(), now);
         return new Issue(
-                List.of(certificate, authority.certificate()),
-                IssuedCertificate.of(certificate, identity, authority.pin(), keptBy)
+                List.of(certificate, ca.certificate()),
+                IssuedCertificate.of(certificate, identity, ca.pin(), keptBy)
                         .recordChange());
     }
 
@@ -242,11 +242,11 @@ public final class CaRecords {
 
     /** Returns the {@link #issued} certificates that have not expired and whose CA is still trusted. */
     public List<IssuedCertificate> valid(Instant now) {
-        Set<String> believed = trusted().stream()
-                .map(authority -> SpkiPin.of(authority).toString())
+        Set<String> trustedCas = trusted().stream()
+                .map(ca -> SpkiPin.of(ca).toString())
                 .collect(Collectors.toSet());
         return issued().stream()
-                .filter(issued -> !issued.isExpired(now) && believed.contains(issued.issuer()))
+                .filter(issued -> !issued.isExpired(now) && trustedCas.contains(issued.issuer()))
                 .toList();
     }
 

@@ -153,32 +153,32 @@ public final class CaRotation implements AutoCloseable {
         SpkiPin old = new CaRecords(records)
                 .signingPin()
                 .orElseThrow(() -> new IllegalStateException("this cluster has no CA"));
-        ClusterCa made = next == null ? ClusterCa.create(clusterId, clock.instant()) : next;
-        if (made.pin().equals(old)) {
+        ClusterCa newCa = next == null ? ClusterCa.create(clusterId, clock.instant()) : next;
+        if (newCa.pin().equals(old)) {
             throw new IllegalArgumentException("the new CA has the same key as the current CA");
         }
-        KeyEncryptionKeys.Next sealing = keys.next(unrevokedMembers());
-        if (sealing.shares() == null) {
+        KeyEncryptionKeys.Next nextKek = keys.next(unrevokedMembers());
+        if (nextKek.shares() == null) {
             LOG.warn("a member runs a version that cannot receive a new key-encryption key, so the new CA's"
                     + " private key is encrypted with the existing one");
         }
         long now = clock.instant().getEpochSecond();
-        X509Certificate oldCa = authority(CaRecords.recordName(old)).parsed();
+        X509Certificate oldCa = caRecord(CaRecords.recordName(old)).parsed();
         // Limit the grace period to the old CA's validity: clients cannot use their old certificates outside it.
         long validFor = oldCa.getNotBefore().toInstant().getEpochSecond() > now
                 ? 0
                 : oldCa.getNotAfter().toInstant().getEpochSecond() - now;
         long grace = Math.max(0, Math.min(keepOld.toSeconds(), validFor));
         Rotation rotation =
-                new Rotation(Phase.BELIEVE, old.toString(), made.pin().toString(), now, now + grace, false, false);
+                new Rotation(Phase.BELIEVE, old.toString(), newCa.pin().toString(), now, now + grace, false, false);
         SystemTxn txn = new SystemTxn(
                 List.of(new Condition(RECORD, 0), unchanged(CaRecords.recordName(old))),
                 List.of(
                         new Change(RECORD, PkiRecordJson.write(rotation)),
                         new Change(
-                                CaRecords.recordName(made.pin()),
-                                PkiRecordJson.write(CaRecords.encrypted(made, sealing.key(), State.BELIEVED)
-                                        .with(sealing.shares())))));
+                                CaRecords.recordName(newCa.pin()),
+                                PkiRecordJson.write(CaRecords.encrypted(newCa, nextKek.key(), State.BELIEVED)
+                                        .with(nextKek.shares())))));
         if (!DatastoreWaits.get(records.commit(txn), "storing the new CA")) {
             throw new IllegalStateException("a CA rotation is already in progress");
         }
@@ -314,8 +314,8 @@ public final class CaRotation implements AutoCloseable {
         List<Change> changes = new ArrayList<>();
         changes.add(new Change(RECORD, last ? null : PkiRecordJson.write(next)));
         changes.add(new Change(
-                from, last ? null : PkiRecordJson.write(authority(from).in(State.BELIEVED))));
-        CaRecord signs = authority(to).in(State.SIGNS);
+                from, last ? null : PkiRecordJson.write(caRecord(from).in(State.BELIEVED))));
+        CaRecord signs = caRecord(to).in(State.SIGNS);
         // after the last step every member has stored the key-encryption key, so delete the copies encrypted for each
         // member
         changes.add(new Change(to, PkiRecordJson.write(last ? signs.with(null) : signs)));
@@ -326,7 +326,7 @@ public final class CaRotation implements AutoCloseable {
         return new Condition(name, records.get(name).map(SystemRecord::version).orElse(0L));
     }
 
-    private CaRecord authority(String name) {
+    private CaRecord caRecord(String name) {
         return records.get(name)
                 .map(found -> PkiRecordJson.read(found, CaRecord.class))
                 .orElseThrow(() -> new IllegalStateException("the system record " + name + " is missing"));

@@ -101,9 +101,9 @@ public final class ClusterCa {
                     + certificate.getNotAfter().toInstant());
         }
         requireStrong(name, certificate);
-        ClusterCa authority = new ClusterCa(certificate, key);
-        authority.requireOwnKey(name);
-        return authority;
+        ClusterCa ca = new ClusterCa(certificate, key);
+        ca.requireOwnKey(name);
+        return ca;
     }
 
     private static void requireStrong(String name, X509Certificate certificate) throws CertificateException {

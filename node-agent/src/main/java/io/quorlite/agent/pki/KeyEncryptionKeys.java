@@ -45,10 +45,10 @@ public final class KeyEncryptionKeys {
      * @throws CertificateException if this member does not have that key
      */
     public KeyEncryptionKey signing() throws IOException, CertificateException {
-        for (SystemRecord found : records.list(CaRecords.AUTHORITIES)) {
-            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
-            if (authority.state() == State.SIGNS) {
-                return find(authority)
+        for (SystemRecord found : records.list(CaRecords.CA_RECORDS)) {
+            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            if (ca.state() == State.SIGNS) {
+                return find(ca)
                         .orElseThrow(() -> new CertificateException(
                                 "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
             }
@@ -64,19 +64,19 @@ public final class KeyEncryptionKeys {
      * @return the public key hashes of the CAs whose private keys this member can decrypt
      */
     Set<String> storeKeys() throws IOException {
-        Set<String> opened = new HashSet<>();
-        List<SystemRecord> all = records.list(CaRecords.AUTHORITIES);
+        Set<String> decryptable = new HashSet<>();
+        List<SystemRecord> all = records.list(CaRecords.CA_RECORDS);
         KeyEncryptionKey signing = null;
         for (SystemRecord each : all) {
-            CaRecord authority = PkiRecordJson.read(each, CaRecord.class);
-            Optional<KeyEncryptionKey> found = find(authority);
-            KeyEncryptionKey key = (found.isPresent() ? found : fromShare(authority)).orElse(null);
+            CaRecord ca = PkiRecordJson.read(each, CaRecord.class);
+            Optional<KeyEncryptionKey> found = find(ca);
+            KeyEncryptionKey key = (found.isPresent() ? found : fromShare(ca)).orElse(null);
             if (key == null) {
                 continue;
             }
-            SpkiPin pin = SpkiPin.of(authority.parsed());
-            opened.add(pin.toString());
-            signing = authority.state() == State.SIGNS ? key : signing;
+            SpkiPin pin = SpkiPin.of(ca.parsed());
+            decryptable.add(pin.toString());
+            signing = ca.state() == State.SIGNS ? key : signing;
             if (all.size() > 1) {
                 directory.store(pin, key);
             }
@@ -89,24 +89,24 @@ public final class KeyEncryptionKeys {
                 directory.deleteRotationKeys();
             }
         }
-        return opened;
+        return decryptable;
     }
 
-    private Optional<KeyEncryptionKey> find(CaRecord authority) throws IOException {
+    private Optional<KeyEncryptionKey> find(CaRecord ca) throws IOException {
         for (KeyEncryptionKey key : directory.keyEncryptionKeys()) {
-            if (authority.isDecryptableBy(key)) {
+            if (ca.isDecryptableBy(key)) {
                 return Optional.of(key);
             }
         }
         return Optional.empty();
     }
 
-    private Optional<KeyEncryptionKey> fromShare(CaRecord authority) throws IOException {
+    private Optional<KeyEncryptionKey> fromShare(CaRecord ca) throws IOException {
         Credentials node = directory.credentials(CertificateRole.NODE).orElse(null);
         if (node != null) {
-            for (KeyShare share : authority.sharesOrNone().values()) {
+            for (KeyShare share : ca.sharesOrNone().values()) {
                 if (share.isFor(node.certificate().getPublicKey())) {
-                    return decrypt(share, node).filter(authority::isDecryptableBy);
+                    return decrypt(share, node).filter(ca::isDecryptableBy);
                 }
             }
         }
@@ -141,19 +141,19 @@ public final class KeyEncryptionKeys {
      * new shares are committed.
      */
     void share(Set<Long> members) throws IOException {
-        List<SystemRecord> all = records.list(CaRecords.AUTHORITIES);
+        List<SystemRecord> all = records.list(CaRecords.CA_RECORDS);
         List<Condition> conditions = new ArrayList<>();
         List<Change> changes = new ArrayList<>();
         for (SystemRecord found : all) {
-            CaRecord authority = PkiRecordJson.read(found, CaRecord.class);
-            KeyEncryptionKey key = find(authority).orElse(null);
+            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            KeyEncryptionKey key = find(ca).orElse(null);
             if (key == null || all.size() == 1) {
                 continue;
             }
-            Map<String, KeyShare> shares = shares(key, members, authority.sharesOrNone());
-            if (!shares.equals(authority.sharesOrNone())) {
+            Map<String, KeyShare> shares = shares(key, members, ca.sharesOrNone());
+            if (!shares.equals(ca.sharesOrNone())) {
                 conditions.add(new Condition(found.name(), found.version()));
-                changes.add(new Change(found.name(), PkiRecordJson.write(authority.with(shares))));
+                changes.add(new Change(found.name(), PkiRecordJson.write(ca.with(shares))));
             }
         }
         if (!changes.isEmpty()) {
@@ -170,13 +170,13 @@ public final class KeyEncryptionKeys {
     private Map<String, KeyShare> shares(KeyEncryptionKey key, Set<Long> members, Map<String, KeyShare> known) {
         Map<String, KeyShare> shares = new HashMap<>();
         for (long member : members) {
-            String told = NodeCertificate.find(records, member)
+            String publishedKey = NodeCertificate.find(records, member)
                     .map(NodeCertificate::key)
                     .orElse(null);
-            if (told != null) {
+            if (publishedKey != null) {
                 String name = LeafIdentity.hex(member);
                 try {
-                    PublicKey holder = KeyShare.publicKey(Base64.getDecoder().decode(told));
+                    PublicKey holder = KeyShare.publicKey(Base64.getDecoder().decode(publishedKey));
                     KeyShare before = known.get(name);
                     shares.put(name, before != null && before.isFor(holder) ? before : KeyShare.of(key, holder));
                 } catch (GeneralSecurityException e) {

@@ -70,22 +70,22 @@ public final class LeafCertificates {
      * @param lifetime the validity period from {@code now}, capped at the CA's expiry
      */
     public static X509Certificate issue(
-            ClusterCa authority,
+            ClusterCa ca,
             PublicKey key,
             LeafIdentity identity,
             List<String> hosts,
             Duration lifetime,
             Instant now)
             throws CertificateException {
-        Instant authorityEnd = authority.certificate().getNotAfter().toInstant();
+        Instant caExpiry = ca.certificate().getNotAfter().toInstant();
         Instant end = now.plus(lifetime);
         try {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     X500Name.getInstance(
-                            authority.certificate().getSubjectX500Principal().getEncoded()),
+                            ca.certificate().getSubjectX500Principal().getEncoded()),
                     new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS - 1),
                     Date.from(now.minus(BACK_DATED)),
-                    Date.from(end.isBefore(authorityEnd) ? end : authorityEnd),
+                    Date.from(end.isBefore(caExpiry) ? end : caExpiry),
                     new X500NameBuilder(BCStyle.INSTANCE)
                             .addRDN(BCStyle.OU, identity.role().label())
                             .addRDN(BCStyle.CN, identity.name())
@@ -98,10 +98,10 @@ public final class LeafCertificates {
                     .addExtension(
                             Extension.authorityKeyIdentifier,
                             false,
-                            extensions.createAuthorityKeyIdentifier(authority.certificate()))
+                            extensions.createAuthorityKeyIdentifier(ca.certificate()))
                     .addExtension(Extension.subjectKeyIdentifier, false, extensions.createSubjectKeyIdentifier(key))
                     .addExtension(Extension.subjectAlternativeName, false, names(identity, hosts));
-            return authority.sign(builder);
+            return ca.sign(builder);
         } catch (IOException | NoSuchAlgorithmException e) {
             throw new CertificateException("cannot create the certificate", e);
         }

@@ -86,10 +86,10 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
         String holder = form.group(3);
         String name = subjectPart(certificate, "CN").orElse("");
         boolean node = role == CertificateRole.NODE;
-        boolean whole = subjectPart(certificate, "OU").equals(Optional.of(role.label()))
+        boolean consistent = subjectPart(certificate, "OU").equals(Optional.of(role.label()))
                 && NAME.matcher(name).matches()
                 && (node ? MEMBER.matcher(holder).matches() : holder.equals(name));
-        if (!whole) {
+        if (!consistent) {
             return Optional.empty();
         }
         long memberId = node ? Long.parseUnsignedLong(holder, 16) : 0;

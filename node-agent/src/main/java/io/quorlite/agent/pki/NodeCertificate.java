@@ -36,21 +36,21 @@ public record NodeCertificate(
         believed = List.copyOf(believed);
     }
 
-    static NodeCertificate of(LeafIdentity self, ReloadingIdentity identity, Credentials shown) {
-        List<X509Certificate> chain = shown.chain();
+    static NodeCertificate of(LeafIdentity self, ReloadingIdentity identity, Credentials credentials) {
+        List<X509Certificate> chain = credentials.chain();
         return new NodeCertificate(
                 LeafIdentity.hex(self.memberId()),
                 self.name(),
-                DenyList.serial(shown.certificate()),
-                shown.certificate().getNotAfter().toInstant().getEpochSecond(),
+                DenyList.serial(credentials.certificate()),
+                credentials.certificate().getNotAfter().toInstant().getEpochSecond(),
                 SpkiPin.of(chain.get(chain.size() - 1)).toString(),
                 identity.trustedCas().stream()
-                        .map(authority -> SpkiPin.of(authority).toString())
+                        .map(ca -> SpkiPin.of(ca).toString())
                         .sorted()
                         .toList(),
-                shown.certificate().getNotBefore().toInstant().getEpochSecond(),
+                credentials.certificate().getNotBefore().toInstant().getEpochSecond(),
                 Base64.getEncoder()
-                        .encodeToString(shown.certificate().getPublicKey().getEncoded()));
+                        .encodeToString(credentials.certificate().getPublicKey().getEncoded()));
     }
 
     /**

@@ -121,10 +121,10 @@ public final class NodeSecurity implements AutoCloseable {
      * <p>Safe to call again after a crash. A CA that an earlier call stored is then reused, unless the user has since
      * supplied another CA, or the key-encryption key for its private key is lost.
      *
-     * @param authority a CA supplied by the user; null to generate one
+     * @param ca a CA supplied by the user; null to generate one
      */
     public void initialise(
-            SystemRecords records, @Nullable ClusterCa authority, LeafIdentity self, RenewalSettings settings)
+            SystemRecords records, @Nullable ClusterCa ca, LeafIdentity self, RenewalSettings settings)
             throws IOException, CertificateException {
         CaRecords authorities = new CaRecords(records);
         if (directory.hasKeyEncryptionKey()) {
@@ -137,9 +137,9 @@ public final class NodeSecurity implements AutoCloseable {
             kek = KeyEncryptionKey.generate();
             directory.store(kek);
         }
-        boolean stands = authority == null ? authorities.isDecryptableBy(kek) : isSignedBy(authority, authorities);
-        if (authorities.signingPin().isEmpty() || !stands && isAlone(self, records)) {
-            recordCa(records, authority == null ? ClusterCa.create(self.clusterId(), clock.instant()) : authority, kek);
+        boolean caIsCurrent = ca == null ? authorities.isDecryptableBy(kek) : isSignedBy(ca, authorities);
+        if (authorities.signingPin().isEmpty() || !caIsCurrent && isAlone(self, records)) {
+            recordCa(records, ca == null ? ClusterCa.create(self.clusterId(), clock.instant()) : ca, kek);
         }
         liftRevocation(self, records);
         directory.storeTrustedCas(authorities.trusted());
@@ -172,27 +172,27 @@ public final class NodeSecurity implements AutoCloseable {
      */
     private static boolean isAlone(LeafIdentity self, SystemRecords records) {
         return NodeCertificate.all(records).stream()
-                .allMatch(told -> told.memberId().equals(LeafIdentity.hex(self.memberId())));
+                .allMatch(published -> published.memberId().equals(LeafIdentity.hex(self.memberId())));
     }
 
-    private static boolean isSignedBy(ClusterCa authority, CaRecords authorities) {
-        return authorities.signingPin().equals(Optional.of(authority.pin()));
+    private static boolean isSignedBy(ClusterCa ca, CaRecords authorities) {
+        return authorities.signingPin().equals(Optional.of(ca.pin()));
     }
 
     /** Returns whether {@code authority} is the cluster's signing CA. */
-    public static boolean isSignedBy(ClusterCa authority, SystemRecords records) {
-        return isSignedBy(authority, new CaRecords(records));
+    public static boolean isSignedBy(ClusterCa ca, SystemRecords records) {
+        return isSignedBy(ca, new CaRecords(records));
     }
 
     /**
      * Stores {@code authority} in the cluster metadata as the CA that signs certificates, and deletes all other CAs
      * there.
      */
-    private static void recordCa(SystemRecords records, ClusterCa authority, KeyEncryptionKey kek) throws IOException {
-        String name = CaRecords.recordName(authority.pin());
+    private static void recordCa(SystemRecords records, ClusterCa ca, KeyEncryptionKey kek) throws IOException {
+        String name = CaRecords.recordName(ca.pin());
         List<Condition> unchanged = new ArrayList<>();
         List<SystemTxn.Change> changes = new ArrayList<>();
-        for (SystemRecord before : records.list(CaRecords.AUTHORITIES)) {
+        for (SystemRecord before : records.list(CaRecords.CA_RECORDS)) {
             unchanged.add(new Condition(before.name(), before.version()));
             if (!before.name().equals(name)) {
                 changes.add(new SystemTxn.Change(before.name(), null));
@@ -201,7 +201,7 @@ public final class NodeSecurity implements AutoCloseable {
         if (records.get(name).isEmpty()) {
             unchanged.add(new Condition(name, 0));
         }
-        changes.add(new SystemTxn.Change(name, PkiRecordJson.write(CaRecords.encrypted(authority, kek, State.SIGNS))));
+        changes.add(new SystemTxn.Change(name, PkiRecordJson.write(CaRecords.encrypted(ca, kek, State.SIGNS))));
         DatastoreWaits.get(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
     }
 

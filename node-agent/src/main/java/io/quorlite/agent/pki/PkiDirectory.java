@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * crash interrupted. Not thread-safe.
  */
 public final class PkiDirectory {
-    private static final String AUTHORITIES = "ca.crt";
+    private static final String CA_FILE = "ca.crt";
     private static final String KEK = "kek";
     private static final String ROTATION_KEK_PREFIX = "kek-";
     private static final String JOIN_KEY = "join.key";
@@ -63,12 +63,12 @@ public final class PkiDirectory {
 
     /** Returns whether the directory contains a node certificate and the CA file. */
     public boolean hasNode() {
-        return Files.exists(certificatePath(CertificateRole.NODE)) && Files.exists(directory.resolve(AUTHORITIES));
+        return Files.exists(certificatePath(CertificateRole.NODE)) && Files.exists(directory.resolve(CA_FILE));
     }
 
     /** Returns the trusted CAs, or an empty list if the directory has none yet. */
     public List<X509Certificate> trustedCas() throws IOException {
-        Path file = directory.resolve(AUTHORITIES);
+        Path file = directory.resolve(CA_FILE);
         if (!Files.exists(file)) {
             return List.of();
         }
@@ -79,8 +79,8 @@ public final class PkiDirectory {
         }
     }
 
-    public void storeTrustedCas(List<X509Certificate> authorities) throws IOException {
-        write(AUTHORITIES, Pem.of(authorities), DurableFile.READABLE);
+    public void storeTrustedCas(List<X509Certificate> trustedCas) throws IOException {
+        write(CA_FILE, Pem.of(trustedCas), DurableFile.READABLE);
     }
 
     /**
@@ -164,7 +164,7 @@ public final class PkiDirectory {
             DurableFile.delete(directory.resolve(role.label() + ".key"));
             DurableFile.delete(directory.resolve(role.label() + ".key.next"));
         }
-        DurableFile.delete(directory.resolve(AUTHORITIES));
+        DurableFile.delete(directory.resolve(CA_FILE));
         deleteRotationKeys();
         DurableFile.delete(directory.resolve(KEK));
     }
@@ -205,8 +205,8 @@ public final class PkiDirectory {
     }
 
     /** Stores a CA's key-encryption key in its own {@code kek-*} file, unless that file exists. */
-    void store(SpkiPin authority, KeyEncryptionKey kek) throws IOException {
-        String name = ROTATION_KEK_PREFIX + authority.hex().substring(0, 16);
+    void store(SpkiPin caPin, KeyEncryptionKey kek) throws IOException {
+        String name = ROTATION_KEK_PREFIX + caPin.hex().substring(0, 16);
         if (!Files.exists(directory.resolve(name))) {
             write(name, kek.text() + "\n", DurableFile.OWNER_ONLY);
         }

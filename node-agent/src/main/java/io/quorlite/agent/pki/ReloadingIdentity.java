@@ -41,9 +41,9 @@ public final class ReloadingIdentity {
         keys.setCredentials(credentials);
     }
 
-    public void setTrustedCas(List<X509Certificate> authorities) {
-        trust.setTrustedCas(authorities);
-        peerTrust.setTrustedCas(authorities);
+    public void setTrustedCas(List<X509Certificate> trustedCas) {
+        trust.setTrustedCas(trustedCas);
+        peerTrust.setTrustedCas(trustedCas);
     }
 
     public Optional<Credentials> credentials() {

@@ -48,7 +48,7 @@ final class Renewal implements AutoCloseable {
     private final PkiDirectory directory;
     private final ReloadingIdentity identity;
     private final SystemRecords records;
-    private final CaRecords authorities;
+    private final CaRecords caRecords;
     private final KeyEncryptionKeys keys;
     private final DenyList denyList;
     private final RenewalSettings settings;
@@ -87,7 +87,7 @@ final class Renewal implements AutoCloseable {
         this.directory = directory;
         this.identity = identity;
         this.records = records;
-        this.authorities = new CaRecords(records);
+        this.caRecords = new CaRecords(records);
         this.keys = new KeyEncryptionKeys(directory, records);
         this.denyList = denyList;
         this.settings = settings;
@@ -119,7 +119,7 @@ final class Renewal implements AutoCloseable {
      * uses, or if this node still lacks a CA's key. Runs on the apply thread.
      */
     private void onRecordsChanged() {
-        boolean same = locallyTrustedCas().equals(Set.copyOf(authorities.trusted()))
+        boolean same = locallyTrustedCas().equals(Set.copyOf(caRecords.trusted()))
                 && identity.credentials().map(this::isIssuedBySigningCa).orElse(true)
                 && clientIssuer.map(ClusterCa::pin).equals(CaRotation.issuerDuringGrace(records))
                 && !lacksKey;
@@ -163,12 +163,12 @@ final class Renewal implements AutoCloseable {
             retryMillis = RETRY_MILLIS_MIN;
             scheduleCheck(intervalMillis);
         } else {
-            boolean over = identity.credentials()
+            boolean expired = identity.credentials()
                     .map(Credentials::certificate)
                     .filter(this::isExpired)
                     .isPresent();
             scheduleCheck(Math.min(intervalMillis, retryMillis));
-            retryMillis = Math.min(over ? RETRY_MILLIS_MAX_IF_EXPIRED : RETRY_MILLIS_MAX, 2 * retryMillis);
+            retryMillis = Math.min(expired ? RETRY_MILLIS_MAX_IF_EXPIRED : RETRY_MILLIS_MAX, 2 * retryMillis);
         }
     }
 
@@ -201,17 +201,17 @@ final class Renewal implements AutoCloseable {
         // Catch up with the cluster first: stale local metadata, for example at startup, could make this node trust a
         // dropped CA again.
         DatastoreWaits.get(records.sync(), "reading the cluster metadata");
-        updateTrustedCas(authorities.trusted());
+        updateTrustedCas(caRecords.trusted());
         warnOfCaExpiry();
-        Set<String> opened =
+        Set<String> decryptableCas =
                 // before renewal, because the key-encryption key was encrypted for the current certificate's key
                 storeKeys();
         IOException failure = renew(this::isDue);
-        publish(opened);
-        List<SystemTxn.Change> forgotten = new Revocations(records, clock).expiredDeletions();
-        if (!forgotten.isEmpty()) {
+        publish(decryptableCas);
+        List<SystemTxn.Change> deletions = new Revocations(records, clock).expiredDeletions();
+        if (!deletions.isEmpty()) {
             DatastoreWaits.get(
-                    records.commit(new SystemTxn(List.of(), forgotten)),
+                    records.commit(new SystemTxn(List.of(), deletions)),
                     "deleting the records of expired certificates");
         }
         if (failure != null) {
@@ -221,20 +221,20 @@ final class Renewal implements AutoCloseable {
 
     synchronized void renewAll() throws IOException, CertificateException {
         DatastoreWaits.get(records.sync(), "reading the cluster metadata");
-        Set<String> opened = storeKeys();
+        Set<String> decryptableCas = storeKeys();
         IOException failure = renew(credentials -> true);
-        publish(opened);
+        publish(decryptableCas);
         if (failure != null) {
             throw failure;
         }
     }
 
     private Set<String> storeKeys() throws IOException, CertificateException {
-        Set<String> opened = keys.storeKeys();
-        lacksKey = opened.size() < authorities.trusted().size();
+        Set<String> decryptableCas = keys.storeKeys();
+        lacksKey = decryptableCas.size() < caRecords.trusted().size();
         SpkiPin next = CaRotation.issuerDuringGrace(records).orElse(null);
-        clientIssuer = next == null ? Optional.empty() : authorities.open(next, directory.keyEncryptionKeys());
-        return opened;
+        clientIssuer = next == null ? Optional.empty() : caRecords.decryptCa(next, directory.keyEncryptionKeys());
+        return decryptableCas;
     }
 
     /**
@@ -284,13 +284,13 @@ final class Renewal implements AutoCloseable {
      * Publishes a description of this node's certificate and trusted CAs in the cluster metadata. A CA rotation waits
      * for every member's description, and {@code node-agent certs status} displays it.
      */
-    private void publish(Set<String> opened) throws IOException {
-        Credentials shown = identity.credentials().orElse(null);
+    private void publish(Set<String> decryptableCas) throws IOException {
+        Credentials presented = identity.credentials().orElse(null);
         LeafIdentity self = self().orElse(null);
-        if (shown == null || self == null) {
+        if (presented == null || self == null) {
             return;
         }
-        NodeCertificate now = NodeCertificate.of(self, identity, shown).limitedToCas(opened);
+        NodeCertificate now = NodeCertificate.of(self, identity, presented).limitedToCas(decryptableCas);
         if (!NodeCertificate.find(records, self.memberId()).equals(Optional.of(now))) {
             DatastoreWaits.get(
                     records.commit(new SystemTxn(List.of(), List.of(now.recordChange()))),
@@ -336,7 +336,7 @@ final class Renewal implements AutoCloseable {
      */
     private boolean isClockBehind() {
         return signing()
-                .map(authority -> authority.getNotBefore().toInstant())
+                .map(ca -> ca.getNotBefore().toInstant())
                 .filter(clock.instant().plus(ReloadingTrust.CLOCK_SKEW_TOLERANCE)::isBefore)
                 .isPresent();
     }
@@ -353,13 +353,13 @@ final class Renewal implements AutoCloseable {
     }
 
     private Optional<X509Certificate> signing() {
-        return authorities.trusted().stream().findFirst();
+        return caRecords.trusted().stream().findFirst();
     }
 
     /** Logs a daily warning in the last 60 days before the CA expires, because its expiry disconnects all clients. */
     private void warnOfCaExpiry() {
         Instant end =
-                signing().map(authority -> authority.getNotAfter().toInstant()).orElse(Instant.MAX);
+                signing().map(ca -> ca.getNotAfter().toInstant()).orElse(Instant.MAX);
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
         if (end.minus(CA_EXPIRY_WARNING).isBefore(clock.instant()) && !today.equals(lastCaWarning)) {
             lastCaWarning = today;
@@ -378,7 +378,7 @@ final class Renewal implements AutoCloseable {
                 .orElse(CertificateRole.NODE);
         return issuerDuringGrace(role)
                 .map(ClusterCa::pin)
-                .or(authorities::signingPin)
+                .or(caRecords::signingPin)
                 .map(SpkiPin.of(chain.get(chain.size() - 1))::equals)
                 .orElse(true);
     }
@@ -394,7 +394,7 @@ final class Renewal implements AutoCloseable {
 
     /** Returns this node's identity, or empty if it has no certificate yet. */
     private Optional<LeafIdentity> self() {
-        return identity.credentials().flatMap(shown -> LeafIdentity.of(shown.certificate()));
+        return identity.credentials().flatMap(presented -> LeafIdentity.of(presented.certificate()));
     }
 
     /**
@@ -416,7 +416,7 @@ final class Renewal implements AutoCloseable {
 
     private void issue(LeafIdentity holder) throws IOException, CertificateException {
         Optional<ClusterCa> next = issuerDuringGrace(holder.role());
-        ClusterCa issuer = next.isPresent() ? next.get() : authorities.signing(keys.signing());
+        ClusterCa issuer = next.isPresent() ? next.get() : caRecords.signing(keys.signing());
         long keptBy = self().map(LeafIdentity::memberId).orElse(holder.memberId());
         KeyPair keys = LeafCertificates.newKeys();
         Issue issue = CaRecords.issue(issuer, keys.getPublic(), holder, keptBy, settings, clock.instant());

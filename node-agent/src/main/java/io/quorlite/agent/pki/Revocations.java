@@ -50,8 +50,8 @@ public final class Revocations {
         changes.add(new Change(DenyList.RECORDS + DenyList.MEMBER + id, value(id, reason, 0)));
         changes.add(new Change(NodeCertificate.RECORDS + id, null));
         for (IssuedCertificate certificate : new CaRecords(records).issued()) {
-            boolean lives = !certificate.isExpired(clock.instant());
-            if (lives
+            boolean unexpired = !certificate.isExpired(clock.instant());
+            if (unexpired
                     && (id.equals(certificate.memberId()) || id.equals(certificate.keptBy()))
                     && changes.size() < SystemTxn.CHANGES_MAX / 2) {
                 changes.add(of(certificate, reason));
@@ -130,12 +130,12 @@ public final class Revocations {
      * certificate even after it has expired.
      */
     List<Change> expiredDeletions() {
-        Instant mine = clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
-        Instant anothers = secondLatestStart();
-        Instant longAgo = mine.isBefore(anothers) ? mine : anothers;
+        Instant localCutoff = clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
+        Instant clusterCutoff = secondLatestStart();
+        Instant cutoff = localCutoff.isBefore(clusterCutoff) ? localCutoff : clusterCutoff;
         List<Change> changes = new ArrayList<>();
         for (IssuedCertificate certificate : new CaRecords(records).issued()) {
-            if (certificate.isExpired(longAgo) && changes.size() + 2 <= SystemTxn.CHANGES_MAX) {
+            if (certificate.isExpired(cutoff) && changes.size() + 2 <= SystemTxn.CHANGES_MAX) {
                 changes.add(new Change(IssuedCertificate.RECORDS + certificate.serial(), null));
                 changes.add(new Change(DenyList.RECORDS + certificate.serial(), null));
             }

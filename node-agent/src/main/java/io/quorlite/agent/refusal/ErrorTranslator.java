@@ -26,13 +26,13 @@ public final class ErrorTranslator {
      */
     public static AgentException toAgentException(Throwable failure) {
         Throwable cause = unwrap(failure);
-        return cause instanceof AgentException refusal ? refusal : new AgentException(exitCode(cause), describe(cause));
+        return cause instanceof AgentException error ? error : new AgentException(exitCode(cause), describe(cause));
     }
 
     public static ExitCode exitCode(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof AgentException refusal) {
-                return refusal.exitCode();
+            if (cause instanceof AgentException error) {
+                return error.exitCode();
             }
             if (cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException) {
                 return ExitCode.CORRUPTION;

@@ -125,23 +125,23 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
                 .lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> state.put(pair[0], pair[1]));
-        boolean again = state.getOrDefault("SubState", "").equals("auto-restart")
+        boolean inRestartLoop = state.getOrDefault("SubState", "").equals("auto-restart")
                 && Integer.parseInt(state.getOrDefault("NRestarts", "0")) >= RESTARTS_MAX;
-        if (!again && !List.of("failed", "inactive").contains(state.getOrDefault("ActiveState", ""))) {
+        if (!inRestartLoop && !List.of("failed", "inactive").contains(state.getOrDefault("ActiveState", ""))) {
             return Optional.empty();
         }
-        if (again) {
+        if (inRestartLoop) {
             stop();
         }
         run(List.of("journalctl", "--sync"));
-        String words = output(List.of(
+        String outputLines = output(List.of(
                 "journalctl",
                 "--output=cat",
                 "--no-pager",
                 "--lines=" + LOG_LINES_MAX,
                 "_SYSTEMD_INVOCATION_ID=" + state.getOrDefault("InvocationID", "")));
         int exitValue = Integer.parseInt(state.getOrDefault("ExecMainStatus", "1"));
-        return Optional.of(new Exit(exitValue, words.lines().toList()));
+        return Optional.of(new Exit(exitValue, outputLines.lines().toList()));
     }
 
     /** Returns the command or file path with which an operator can read the node's log. */
@@ -179,8 +179,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
             String edited = ServiceText.withSettingsOf(systemd, packaged, now);
             return edited.equals(packaged) ? "" : edited;
         }
-        ServiceFile made = ServiceFile.of(systemd, new DataFolder(directory), program, account);
-        return ServiceText.withSettingsOf(systemd, made.content(), now);
+        ServiceFile generated = ServiceFile.of(systemd, new DataFolder(directory), program, account);
+        return ServiceText.withSettingsOf(systemd, generated.content(), now);
     }
 
     /**

@@ -39,7 +39,7 @@ final class ServiceText {
      * The environment variables that depend on the installed version, and so are not copied from the old systemd unit
      * to the new one in an upgrade.
      */
-    private static final List<String> OF_PROGRAM = List.of("NODE_AGENT_CACHE=", "JAVA_HOME=");
+    private static final List<String> INSTALLATION_VARIABLES = List.of("NODE_AGENT_CACHE=", "JAVA_HOME=");
 
     private ServiceText() {}
 
@@ -90,7 +90,7 @@ final class ServiceText {
                 ? WORDS.matcher(line.substring(VARIABLES.length()))
                         .results()
                         .map(MatchResult::group)
-                        .filter(word -> OF_PROGRAM.stream().noneMatch(word.replaceFirst("^[\"']", "")::startsWith))
+                        .filter(word -> INSTALLATION_VARIABLES.stream().noneMatch(word.replaceFirst("^[\"']", "")::startsWith))
                         .map(word -> VARIABLES + word)
                 : Stream.empty();
     }

@@ -102,7 +102,7 @@ record CsvFormat(Charset charset, int mark, int lead, char separator) {
         char best = ',';
         int most = 1;
         for (char candidate : SEPARATORS.toCharArray()) {
-            int cells = cells(file, new CsvFormat(text.charset, text.mark, 0, candidate));
+            int cells = score(file, new CsvFormat(text.charset, text.mark, 0, candidate));
             if (cells > most) {
                 best = candidate;
                 most = cells;
@@ -115,7 +115,7 @@ record CsvFormat(Charset charset, int mark, int lead, char separator) {
      * Returns a score for how well the separator of {@code form} fits the file; higher is better. The score is the
      * first row's cell count, plus a large bonus if all sampled rows have that many cells.
      */
-    private static int cells(Path file, CsvFormat form) throws IOException {
+    private static int score(Path file, CsvFormat form) throws IOException {
         try (Reader in = form.open(file)) {
             CsvReader rows = new CsvReader(in, form.separator);
             int first = 0;

@@ -86,28 +86,28 @@ final class CsvImport {
     /** Runs the import and returns a summary for the user. */
     String run(List<String> arguments) throws SQLException, IOException {
         cancelled.set(false); // ignore a cancellation that arrived before this import started
-        Options wish = Options.of(arguments);
-        CsvFormat form = CsvFormat.of(wish.file);
-        try (Reader in = form.open(wish.file)) {
-            CsvReader rows = new CsvReader(in, form.separator());
-            CsvRow first = next(rows, wish.skip);
+        Options options = Options.of(arguments);
+        CsvFormat format = CsvFormat.of(options.file);
+        try (Reader in = format.open(options.file)) {
+            CsvReader rows = new CsvReader(in, format.separator());
+            CsvRow first = next(rows, options.skip);
             if (first == null) {
-                throw new AgentException(ExitCode.USAGE, "CSV", "There are no rows in " + wish.file + ".", "");
+                throw new AgentException(ExitCode.USAGE, "CSV", "There are no rows in " + options.file + ".", "");
             }
-            boolean exists = catalog.has(wish.table);
-            List<String> columns = wish.header
+            boolean exists = catalog.has(options.table);
+            List<String> columns = options.header
                     ? names(first)
                     : exists
-                            ? catalog.columns(wish.table)
+                            ? catalog.columns(options.table)
                             : numbered(first.cells().size());
             if (exists) {
-                requireKnown(wish.table, columns);
+                requireKnown(options.table, columns);
             }
-            Content content = new Content(rows, first, wish, columns);
-            String result = Files.size(wish.file) > transactionBytesMax
+            Content content = new Content(rows, first, options, columns);
+            String result = Files.size(options.file) > transactionBytesMax
                     ? viaStagingTable(content, exists)
                     : inTransaction(content, exists);
-            return result + " (" + form.describe() + ")";
+            return result + " (" + format.describe() + ")";
         }
     }
 
@@ -164,21 +164,21 @@ final class CsvImport {
      */
     private String viaStagingTable(Content content, boolean exists) throws SQLException, IOException {
         String table = Names.quoted(content.wish.table);
-        String meanwhile = "import into " + content.wish.table;
+        String stagingTable = "import into " + content.wish.table;
         // an import that was killed may have left its staging table behind
-        execute("DROP TABLE IF EXISTS " + Names.quoted(meanwhile));
-        create(meanwhile, content.columns);
+        execute("DROP TABLE IF EXISTS " + Names.quoted(stagingTable));
+        create(stagingTable, content.columns);
         boolean done = false;
         try {
-            String result = copy(content, meanwhile);
+            String result = copy(content, stagingTable);
             String list = content.columns.stream().map(Names::quoted).collect(Collectors.joining(", "));
             atomically(() -> {
                 if (exists) {
                     execute("INSERT INTO " + table + " (" + list + ") SELECT " + list + " FROM "
-                            + Names.quoted(meanwhile) + " ORDER BY rowid");
-                    execute("DROP TABLE " + Names.quoted(meanwhile));
+                            + Names.quoted(stagingTable) + " ORDER BY rowid");
+                    execute("DROP TABLE " + Names.quoted(stagingTable));
                 } else {
-                    execute("ALTER TABLE " + Names.quoted(meanwhile) + " RENAME TO " + table);
+                    execute("ALTER TABLE " + Names.quoted(stagingTable) + " RENAME TO " + table);
                 }
                 return result;
             });
@@ -186,7 +186,7 @@ final class CsvImport {
             return result;
         } finally {
             if (!done) {
-                undo("DROP TABLE IF EXISTS " + Names.quoted(meanwhile));
+                undo("DROP TABLE IF EXISTS " + Names.quoted(stagingTable));
             }
         }
     }
@@ -209,38 +209,38 @@ final class CsvImport {
     }
 
     private String copy(Content content, String table) throws SQLException, IOException {
-        Options wish = content.wish;
+        Options options = content.wish;
         List<String> columns = content.columns;
         long count = 0;
         long shorter = 0;
         int rows = 0;
         int chars = 0;
         try (PreparedStatement insert = connection.prepareStatement(insert(table, columns))) {
-            for (CsvRow row = wish.header ? next(content.rows, 0) : content.first;
+            for (CsvRow row = options.header ? next(content.rows, 0) : content.first;
                     row != null;
                     row = next(content.rows, 0)) {
                 chars += add(insert, row, columns, content.first.line());
                 count++;
                 shorter += row.cells().size() < columns.size() ? 1 : 0;
                 if (++rows >= BATCH_ROWS || chars >= BATCH_CHARS) {
-                    send(insert, wish);
+                    send(insert, options);
                     rows = 0;
                     chars = 0;
                 }
             }
             if (rows > 0) {
-                send(insert, wish);
+                send(insert, options);
             }
         }
-        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + wish.table
+        return "Imported " + (count == 1 ? "1 row" : count + " rows") + " into " + options.table
                 + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": "
                 + String.join(", ", columns);
     }
 
-    private void send(PreparedStatement insert, Options wish) throws SQLException {
+    private void send(PreparedStatement insert, Options options) throws SQLException {
         insert.executeBatch();
         if (cancelled.get()) {
-            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted: no row of " + wish.file + " was imported.");
+            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted: no row of " + options.file + " was imported.");
         }
     }
 

@@ -21,7 +21,7 @@ final class DotCommands {
     private final Catalog catalog;
     private final CsvImport csvImport;
     private ShellSettings settings;
-    private boolean over;
+    private boolean quitRequested;
 
     DotCommands(Database database, ShellSettings settings) {
         this.catalog = new Catalog(database.connection());
@@ -36,7 +36,7 @@ final class DotCommands {
         add("import", "FILE TABLE", "imports a CSV file into a table", csvImport::run);
         commands.addAll(database.commands());
         add("quit", "", "exits the shell (or press Ctrl-D)", arguments -> {
-            over = true;
+            quitRequested = true;
             return "";
         });
     }
@@ -58,12 +58,12 @@ final class DotCommands {
         return settings;
     }
 
-    void lineWidth(int places) {
-        settings = settings.withLineWidth(places);
+    void lineWidth(int columns) {
+        settings = settings.withLineWidth(columns);
     }
 
-    boolean isOver() {
-        return over;
+    boolean isQuitRequested() {
+        return quitRequested;
     }
 
     /** Runs a dot command and returns the text to print. */

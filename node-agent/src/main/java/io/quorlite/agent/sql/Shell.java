@@ -32,12 +32,12 @@ public final class Shell {
     /**
      * Creates an SQL shell.
      *
-     * @param unread returns true if {@code out} is a pipe that its reader has closed; the shell then stops printing
+     * @param outputClosed returns true if {@code out} is a pipe that its reader has closed; the shell then stops printing
      *     rows
      */
-    public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier unread) {
+    public Shell(Database database, PrintWriter out, ShellSettings settings, BooleanSupplier outputClosed) {
         this.database = database;
-        this.runner = new StatementRunner(database, out, unread);
+        this.runner = new StatementRunner(database, out, outputClosed);
         this.commands = new DotCommands(database, settings);
         this.out = out;
         this.completer = new SqlCompleter(new Catalog(database.connection()), commands.names());
@@ -68,15 +68,15 @@ public final class Shell {
     private void run(BufferedReader lines) throws IOException {
         int number = 0;
         String line;
-        while ((line = lines.readLine()) != null && !commands.isOver()) {
+        while ((line = lines.readLine()) != null && !commands.isQuitRequested()) {
             number++;
-            take(number == 1 ? withoutMark(line) : line, number, false);
+            take(number == 1 ? withoutByteOrderMark(line) : line, number, false);
         }
         reader.end();
         statements(false);
     }
 
-    private static String withoutMark(String line) {
+    private static String withoutByteOrderMark(String line) {
         return line.startsWith("\ufeff") ? line.substring(1) : line;
     }
 
@@ -101,7 +101,7 @@ public final class Shell {
      */
     public void runInteractive(Prompt prompt) throws IOException {
         String typed;
-        while (!commands.isOver() && (typed = prompt.read(reader.isUnfinished())) != null) {
+        while (!commands.isQuitRequested() && (typed = prompt.read(reader.isUnfinished())) != null) {
             try {
                 commands.lineWidth(prompt.width());
                 for (String line : typed.split("\n", -1)) {
@@ -122,14 +122,14 @@ public final class Shell {
         return BARE_COMMANDS.matcher(line).matches();
     }
 
-    private void take(String line, int number, boolean person) throws IOException {
-        if (!reader.isUnfinished() && (line.startsWith(".") || (person && isBareCommand(line)))) {
+    private void take(String line, int number, boolean interactive) throws IOException {
+        if (!reader.isUnfinished() && (line.startsWith(".") || (interactive && isBareCommand(line)))) {
             reader.add("");
             command(line.startsWith(".") ? line : "." + line.strip(), number);
             return;
         }
         reader.add(line);
-        statements(person);
+        statements(interactive);
     }
 
     private void command(String line, int number) throws IOException {
@@ -141,22 +141,22 @@ public final class Shell {
             }
             out.flush();
         } catch (SQLException | IOException | StorageException | AgentException e) {
-            throw at(number, refusal(e));
+            throw withLineNumber(number, toAgentException(e));
         }
     }
 
-    private void statements(boolean person) throws IOException {
+    private void statements(boolean interactive) throws IOException {
         ShellStatement statement;
         while ((statement = reader.next()) != null) {
             try {
-                runner.run(statement, commands.settings(), person);
+                runner.run(statement, commands.settings(), interactive);
             } catch (SQLException | IOException | StorageException | AgentException e) {
-                throw at(person ? 0 : statement.line(), refusal(e));
+                throw withLineNumber(interactive ? 0 : statement.line(), toAgentException(e));
             }
         }
     }
 
-    private AgentException refusal(Exception failure) {
+    private AgentException toAgentException(Exception failure) {
         // if the database aborted the statement, SQLite's own error says only "interrupted"
         AgentException reason = database.takeAbortReason();
         if (reason != null) {
@@ -170,7 +170,7 @@ public final class Shell {
      *
      * @param line the line number, or 0 if it is unknown
      */
-    private AgentException at(int line, AgentException failure) {
+    private AgentException withLineNumber(int line, AgentException failure) {
         String place = line == 0 || oneLine ? "" : "line " + line + ": ";
         return new AgentException( // the error text may contain table or column names from untrusted files
                 failure.exitCode(),

@@ -45,8 +45,8 @@ public record ShellSettings(
         return new ShellSettings(mode, shown, cellWidth, lineWidth, terminal, ellipsis);
     }
 
-    ShellSettings withLineWidth(int places) {
-        return new ShellSettings(mode, headers, cellWidth, places, terminal, ellipsis);
+    ShellSettings withLineWidth(int columns) {
+        return new ShellSettings(mode, headers, cellWidth, columns, terminal, ellipsis);
     }
 
     ShellSettings withCellWidth(int characters) {

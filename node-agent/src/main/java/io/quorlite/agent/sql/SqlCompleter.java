@@ -65,9 +65,9 @@ final class SqlCompleter implements Completer {
      * Returns the completion candidates.
      *
      * @param index the index of the word being typed
-     * @param begun the part of that word typed so far
+     * @param typedPrefix the part of that word typed so far
      */
-    List<String> proposals(String text, int index, String begun) {
+    List<String> proposals(String text, int index, String typedPrefix) {
         if (text.startsWith(".") && index == 0) {
             return commands;
         }
@@ -91,8 +91,8 @@ final class SqlCompleter implements Completer {
         } catch (SQLException e) {
             // The schema cannot be read, so offer only the completions found so far.
         }
-        boolean small = !begun.isEmpty() && Character.isLowerCase(begun.charAt(0));
-        KEYWORDS.forEach(word -> proposals.add(small ? word.toLowerCase(Locale.ROOT) : word));
+        boolean lowerCase = !typedPrefix.isEmpty() && Character.isLowerCase(typedPrefix.charAt(0));
+        KEYWORDS.forEach(word -> proposals.add(lowerCase ? word.toLowerCase(Locale.ROOT) : word));
         return proposals;
     }
 }

@@ -37,20 +37,20 @@ final class StatementRunner {
     /**
      * Runs one SQL statement and prints its result rows.
      *
-     * @param told whether to also print the number of returned or changed rows
+     * @param printRowCount whether to also print the number of returned or changed rows
      */
-    void run(ShellStatement sql, ShellSettings settings, boolean told) throws SQLException, IOException {
+    void run(ShellStatement sql, ShellSettings settings, boolean printRowCount) throws SQLException, IOException {
         database.prepare(sql.words());
         try (Statement statement = database.connection().createStatement()) {
             running.set(statement);
             if (statement.execute(sql.text())) {
                 try (ResultSet rows = statement.getResultSet()) {
                     long count = write(rows, settings.mode().writer(out, settings));
-                    if (told) {
+                    if (printRowCount) {
                         out.print(count == 1 ? "(1 row)\n" : "(" + count + " rows)\n");
                     }
                 }
-            } else if (told && CHANGES.contains(firstWord(sql.text()))) {
+            } else if (printRowCount && CHANGES.contains(firstWord(sql.text()))) {
                 int count = statement.getUpdateCount();
                 out.print(count == 1 ? "(1 row changed)\n" : "(" + count + " rows changed)\n");
             }

@@ -75,9 +75,9 @@ final class TableWriter implements RowsWriter {
         if (max == 0) {
             return CellText.visible(CellText.of(cell), false);
         }
-        String text = cell instanceof String whole
+        String text = cell instanceof String string
                 // truncate first, to avoid escaping a huge value that is mostly not shown
-                ? whole.substring(0, Math.min(whole.length(), max + 1))
+                ? string.substring(0, Math.min(string.length(), max + 1))
                 : CellText.of(cell);
         String shown = CellText.visible(text, false);
         if (shown.length() <= max) {
@@ -135,14 +135,14 @@ final class TableWriter implements RowsWriter {
         fitted = true;
     }
 
-    private String fitted(String text, int places) {
-        if (!fitted || width(text) <= places) {
+    private String fitted(String text, int maxWidth) {
+        if (!fitted || width(text) <= maxWidth) {
             return text;
         }
         cut = true;
         int end = 0;
         int taken = 1; // reserve one terminal column for the ellipsis
-        while (taken + width(Character.toString(text.codePointAt(end))) <= places) {
+        while (taken + width(Character.toString(text.codePointAt(end))) <= maxWidth) {
             taken += width(Character.toString(text.codePointAt(end)));
             end = text.offsetByCodePoints(end, 1);
         }

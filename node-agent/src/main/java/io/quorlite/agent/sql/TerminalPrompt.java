@@ -96,7 +96,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
                 .option(LineReader.Option.COMPLETE_MATCHER_TYPO, false)
                 .option(LineReader.Option.COMPLETE_MATCHER_CAMELCASE, false)
                 .build();
-        if (prepared(history)) {
+        if (prepareHistoryFile(history)) {
             reader.setVariable(LineReader.HISTORY_FILE, history);
         }
         return new TerminalPrompt(terminal, reader, prompt);
@@ -114,7 +114,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
      * Creates the command history file if necessary, and returns whether it is writable. If it is not, the shell does
      * not save its history.
      */
-    private static boolean prepared(Path history) {
+    private static boolean prepareHistoryFile(Path history) {
         try {
             Path directory = history.toAbsolutePath().getParent();
             if (directory != null && !Files.isDirectory(directory)) {

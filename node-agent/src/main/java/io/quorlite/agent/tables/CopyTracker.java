@@ -14,15 +14,15 @@ final class CopyTracker {
     /** The number of copied bytes between disk space checks. */
     private static final long SPACE_CHECK_BYTES = 8 << 20;
 
-    private final ScratchSpace room;
+    private final ScratchSpace scratchSpace;
     private final Progress progress;
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private long keys;
     private long bytes;
     private long bytesAtLastCheck;
 
-    CopyTracker(ScratchSpace room, Progress progress) {
-        this.room = room;
+    CopyTracker(ScratchSpace scratchSpace, Progress progress) {
+        this.scratchSpace = scratchSpace;
         this.progress = progress;
     }
 
@@ -32,7 +32,7 @@ final class CopyTracker {
         bytes += size;
         if (bytes - bytesAtLastCheck >= SPACE_CHECK_BYTES) {
             bytesAtLastCheck = bytes;
-            room.require();
+            scratchSpace.require();
             progress.copied(keys, bytes);
         }
     }

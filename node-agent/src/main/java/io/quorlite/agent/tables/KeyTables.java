@@ -91,17 +91,17 @@ public final class KeyTables implements Database {
      * The key tables ({@code kv}, {@code history}) to which the user's views and triggers refer. A statement can use
      * such a table without naming it, so these tables are refreshed before every statement.
      */
-    private final Set<String> named = new HashSet<>();
+    private final Set<String> usedByViewsAndTriggers = new HashSet<>();
 
     private long pinned;
 
     private KeyTables(Connection connection, KeySource source, long revision, Progress progress) throws SQLException {
-        ScratchSpace room = ScratchSpace.ofSqlite(System.getenv());
+        ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
         this.connection = connection;
         this.source = source;
         this.pinned = revision;
-        this.copying = new CopyTracker(room, progress);
-        this.guard = SpaceGuard.on(connection, room::require);
+        this.copying = new CopyTracker(scratchSpace, progress);
+        this.guard = SpaceGuard.on(connection, scratchSpace::require);
     }
 
     /** A listener for the progress of copying etcd keys into the local SQL tables. */
@@ -143,10 +143,10 @@ public final class KeyTables implements Database {
         var unused = guard.takeAbortReason(); // discard the low-disk-space error of an earlier statement
         requireTemporary(names);
         boolean definition = names.contains("view") || names.contains("trigger");
-        Set<String> wanted = new HashSet<>(named);
+        Set<String> wanted = new HashSet<>(usedByViewsAndTriggers);
         Stream.of(KV, HISTORY).filter(names::contains).forEach(wanted::add);
         if (definition) {
-            named.addAll(wanted);
+            usedByViewsAndTriggers.addAll(wanted);
         }
         if (!wanted.isEmpty()) {
             refresh(wanted);
@@ -211,15 +211,15 @@ public final class KeyTables implements Database {
         if (loaded == revision) {
             return;
         }
-        boolean goesOn = loaded > 0 && loaded < revision && loaded >= extent.compacted();
+        boolean incremental = loaded > 0 && loaded < revision && loaded >= extent.compacted();
         copying.begin();
         try (Statement statement = connection.createStatement()) {
             statement.execute("SAVEPOINT copy");
             try {
                 if (table.equals(KV)) {
-                    copyKeys(loaded, revision, goesOn);
+                    copyKeys(loaded, revision, incremental);
                 } else {
-                    copyHistory(loaded, extent, goesOn);
+                    copyHistory(loaded, extent, incremental);
                 }
                 recordLoaded(table, revision);
             } catch (SQLException | IOException | CompactedException | RuntimeException e) {
@@ -232,10 +232,10 @@ public final class KeyTables implements Database {
         }
     }
 
-    private void copyKeys(long loaded, long revision, boolean goesOn)
+    private void copyKeys(long loaded, long revision, boolean incremental)
             throws SQLException, IOException, CompactedException {
         try (CopiedRows current = CopiedRows.newestOf(connection, "store.current", copying)) {
-            if (goesOn) {
+            if (incremental) {
                 source.changes(loaded, revision, current);
                 return;
             }
@@ -249,9 +249,9 @@ public final class KeyTables implements Database {
      * is set, otherwise all. A full copy starts with each key's version at the compaction revision, because earlier
      * changes are gone.
      */
-    private void copyHistory(long loaded, Extent extent, boolean goesOn)
+    private void copyHistory(long loaded, Extent extent, boolean incremental)
             throws SQLException, IOException, CompactedException {
-        if (!goesOn) {
+        if (!incremental) {
             execute("DELETE FROM store.versions");
             if (extent.compacted() > 0) {
                 execute("CREATE TABLE store.base (" + COLUMNS + ")");
@@ -264,7 +264,7 @@ public final class KeyTables implements Database {
             }
         }
         try (CopiedRows versions = CopiedRows.allOf(connection, "store.versions", copying)) {
-            source.changes(goesOn ? loaded : extent.compacted(), extent.revision(), versions);
+            source.changes(incremental ? loaded : extent.compacted(), extent.revision(), versions);
         }
     }
 

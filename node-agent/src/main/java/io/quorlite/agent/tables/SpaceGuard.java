@@ -26,12 +26,12 @@ final class SpaceGuard extends ProgressHandler {
      */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final SpaceCheck room;
+    private final SpaceCheck spaceCheck;
     private long lastCheckNanos = System.nanoTime() - CHECK_NANOS;
-    private @Nullable AgentException refusal;
+    private @Nullable AgentException abortReason;
 
-    private SpaceGuard(SpaceCheck room) {
-        this.room = room;
+    private SpaceGuard(SpaceCheck spaceCheck) {
+        this.spaceCheck = spaceCheck;
     }
 
     interface SpaceCheck {
@@ -43,8 +43,8 @@ final class SpaceGuard extends ProgressHandler {
         void require() throws IOException;
     }
 
-    static SpaceGuard on(Connection connection, SpaceCheck room) throws SQLException {
-        SpaceGuard guard = new SpaceGuard(room);
+    static SpaceGuard on(Connection connection, SpaceCheck spaceCheck) throws SQLException {
+        SpaceGuard guard = new SpaceGuard(spaceCheck);
         setHandler(connection, STEPS, guard);
         return guard;
     }
@@ -57,10 +57,10 @@ final class SpaceGuard extends ProgressHandler {
         }
         lastCheckNanos = now;
         try {
-            room.require();
+            spaceCheck.require();
             return 0;
         } catch (IOException | AgentException e) {
-            refusal = ErrorTranslator.toAgentException(e);
+            abortReason = ErrorTranslator.toAgentException(e);
             return 1;
         }
     }
@@ -70,8 +70,8 @@ final class SpaceGuard extends ProgressHandler {
      * has aborted none.
      */
     @Nullable AgentException takeAbortReason() {
-        AgentException taken = refusal;
-        refusal = null;
+        AgentException taken = abortReason;
+        abortReason = null;
         return taken;
     }
 }

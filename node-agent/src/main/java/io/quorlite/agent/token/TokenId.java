@@ -7,16 +7,16 @@ public record TokenId(int value) {
     // omits i, l, o and u, which are easily misread
     private static final String ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
     private static final int DIGITS = 6;
-    private static final int BITS_A_DIGIT = 5;
+    private static final int BITS_PER_DIGIT = 5;
 
     public TokenId {
-        if (value < 0 || value >> (DIGITS * BITS_A_DIGIT) != 0) {
+        if (value < 0 || value >> (DIGITS * BITS_PER_DIGIT) != 0) {
             throw new IllegalArgumentException("a token ID must fit in 30 bits: " + value);
         }
     }
 
     static TokenId generate(SecureRandom random) {
-        return new TokenId(random.nextInt(1 << (DIGITS * BITS_A_DIGIT)));
+        return new TokenId(random.nextInt(1 << (DIGITS * BITS_PER_DIGIT)));
     }
 
     /**
@@ -31,7 +31,7 @@ public record TokenId(int value) {
             if (digit < 0 || text.length() != DIGITS) {
                 throw notAnId(text);
             }
-            value = value << BITS_A_DIGIT | digit;
+            value = value << BITS_PER_DIGIT | digit;
         }
         if (text.isEmpty()) {
             throw notAnId(text);
@@ -48,7 +48,7 @@ public record TokenId(int value) {
     public String toString() {
         StringBuilder text = new StringBuilder(DIGITS);
         for (int digit = DIGITS - 1; digit >= 0; digit--) {
-            text.append(ALPHABET.charAt(value >> (digit * BITS_A_DIGIT) & 31));
+            text.append(ALPHABET.charAt(value >> (digit * BITS_PER_DIGIT) & 31));
         }
         return text.toString();
     }

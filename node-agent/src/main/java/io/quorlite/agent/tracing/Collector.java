@@ -57,12 +57,12 @@ final class Collector {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         // The HTTP client's own timeout is not used, because it covers only the wait for the response headers and not
         // the body.
-        CompletableFuture<HttpResponse<Void>> answer = client.sendAsync(
+        CompletableFuture<HttpResponse<Void>> response = client.sendAsync(
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(
                         bytes -> text.write(bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - text.size())))));
         try {
-            int status = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            int status = response.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
             if (status / 100 != 2) {
                 throw new IOException("the trace collector responded with HTTP status " + status);
             }
@@ -72,7 +72,7 @@ final class Collector {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } finally {
-            answer.cancel(true);
+            response.cancel(true);
         }
     }
 
@@ -84,11 +84,11 @@ final class Collector {
         JsonObject scoped = new JsonObject();
         scoped.add("scope", scope);
         scoped.add("spans", all);
-        JsonObject whole = new JsonObject();
-        whole.add("resource", resource);
-        whole.add("scopeSpans", listOf(scoped));
+        JsonObject resourceSpans = new JsonObject();
+        resourceSpans.add("resource", resource);
+        resourceSpans.add("scopeSpans", listOf(scoped));
         JsonObject message = new JsonObject();
-        message.add("resourceSpans", listOf(whole));
+        message.add("resourceSpans", listOf(resourceSpans));
         return message.toString();
     }
 
@@ -98,9 +98,9 @@ final class Collector {
         return list;
     }
 
-    private static int rejected(String answer) {
+    private static int rejected(String response) {
         try {
-            return JsonParser.parseString(answer)
+            return JsonParser.parseString(response)
                     .getAsJsonObject()
                     .getAsJsonObject("partialSuccess")
                     .get("rejectedSpans")

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class LocalHost implements NodeHost {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
-    private static final Duration CALL = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * How long to wait for a running node to become ready before it counts as not serving. The node may have just
@@ -40,7 +40,7 @@ final class LocalHost implements NodeHost {
     private final Duration startMax;
     private final UpgradeListener progress;
     private final BackgroundProcess background;
-    private final Path kept;
+    private final Path databaseCopy;
 
     /**
      * Creates the controller for the node in {@code folder}.
@@ -52,7 +52,7 @@ final class LocalHost implements NodeHost {
         this.startMax = startMax;
         this.progress = progress;
         this.background = new BackgroundProcess(folder);
-        this.kept = folder.upgrade().resolve("database");
+        this.databaseCopy = folder.upgrade().resolve("database");
     }
 
     /**
@@ -61,7 +61,7 @@ final class LocalHost implements NodeHost {
      * @throws AgentException if that requires another user, or if the node runs under a system service that node-agent
      *     did not install
      */
-    void requireOwn() throws IOException {
+    void requireRestartable() throws IOException {
         Optional<InstalledService> service = InstalledService.of(folder);
         if (service.isEmpty()) {
             requireNoSupervisor();
@@ -99,12 +99,12 @@ final class LocalHost implements NodeHost {
             return Optional.empty();
         }
         String version = new AdminClient(new Endpoint.Local(folder.adminSocket()), null)
-                .get("/v1/node", NodeStatus.class, CALL)
+                .get("/v1/node", NodeStatus.class, CALL_TIMEOUT)
                 .version();
-        NodeBinary program = NodeBinary.of(process.get().pid(), version);
+        NodeBinary binary = NodeBinary.of(process.get().pid(), version);
         Optional<InstalledService> service = InstalledService.of(folder);
         return Optional.of(
-                service.isEmpty() ? program : program.startedBy(service.get().definition(program.command())));
+                service.isEmpty() ? binary : binary.startedBy(service.get().definition(binary.command())));
     }
 
     /** Returns the binary that the node runs, or empty if the node is not running or not ready to serve clients. */
@@ -114,7 +114,7 @@ final class LocalHost implements NodeHost {
         }
         try {
             var unused = background.awaitReady(null, true, LEADERLESS_MAX, this::seen);
-        } catch (AgentException refusal) {
+        } catch (AgentException error) {
             return Optional.empty();
         }
         return running();
@@ -124,7 +124,7 @@ final class LocalHost implements NodeHost {
      * Returns the upgrade target: the binary that runs this command, combined with the arguments and environment of
      * {@code before}, the binary that the node runs now.
      */
-    NodeBinary thisProgram(NodeBinary before) throws IOException {
+    NodeBinary thisBinary(NodeBinary before) throws IOException {
         NodeBinary own = before.replacedBy(BackgroundProcess.launcher(), Version.current(), System.getenv());
         Optional<InstalledService> service = InstalledService.of(folder);
         return service.isEmpty() ? own : own.startedBy(service.get().definition(ServiceProgram.ofThisProcess()));
@@ -137,7 +137,7 @@ final class LocalHost implements NodeHost {
             service.get().stop(); // also cancels a pending automatic restart
         }
         for (Optional<ProcessHandle> process : List.of(background.process(), StartedProcess.read(startedFile()))) {
-            if (process.isPresent() && !endOf(process.get())) {
+            if (process.isPresent() && !stopGracefully(process.get())) {
                 process.get().destroyForcibly(); // as safe as a power loss: no acknowledged write is lost
                 process.get().onExit().join();
                 progress.done(
@@ -148,7 +148,7 @@ final class LocalHost implements NodeHost {
         }
     }
 
-    private boolean endOf(ProcessHandle process) throws InterruptedException {
+    private boolean stopGracefully(ProcessHandle process) throws InterruptedException {
         return background.stop(
                 process, STOP_MAX, () -> progress.inProgress("waiting for the node to transfer its roles and exit"));
     }
@@ -160,23 +160,23 @@ final class LocalHost implements NodeHost {
     @Override
     public void saveDatabaseCopy() throws IOException {
         deleteDatabaseCopy();
-        DurableFile.makePrivateDirectory(kept);
+        DurableFile.makePrivateDirectory(databaseCopy);
         try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-            stopped.saveRollbackCopy(kept);
+            stopped.saveRollbackCopy(databaseCopy);
         }
     }
 
     @Override
     public boolean restoreDatabaseCopy() throws IOException {
         try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
-            return Files.isDirectory(kept) && stopped.restoreRollbackCopy(kept);
+            return Files.isDirectory(databaseCopy) && stopped.restoreRollbackCopy(databaseCopy);
         }
     }
 
     @Override
     public void deleteDatabaseCopy() throws IOException {
-        if (Files.isDirectory(kept)) {
-            try (Stream<Path> files = Files.walk(kept)) {
+        if (Files.isDirectory(databaseCopy)) {
+            try (Stream<Path> files = Files.walk(databaseCopy)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(file);
                 }
@@ -185,16 +185,16 @@ final class LocalHost implements NodeHost {
     }
 
     @Override
-    public void start(NodeBinary program) throws IOException, InterruptedException {
+    public void start(NodeBinary binary) throws IOException, InterruptedException {
         Optional<InstalledService> installed = InstalledService.of(folder);
-        if (!runs(program)) {
+        if (!runs(binary)) {
             stop();
             if (installed.isPresent()) {
-                installed.get().define(Objects.requireNonNullElse(program.service(), ""));
+                installed.get().define(Objects.requireNonNullElse(binary.service(), ""));
                 installed.get().start();
             } else {
                 Process process =
-                        background.start(program.line(), program::setEnvironment, Path.of(program.directory()));
+                        background.start(binary.commandLine(), binary::setEnvironment, Path.of(binary.directory()));
                 StartedProcess.write(startedFile(), process.toHandle());
                 var unused = background.awaitReady(process, true, startMax, this::seen);
                 return;
@@ -215,9 +215,9 @@ final class LocalHost implements NodeHost {
         }
     }
 
-    private boolean runs(NodeBinary program) throws IOException {
+    private boolean runs(NodeBinary binary) throws IOException {
         try {
-            return running().filter(program::isSameAs).isPresent();
+            return running().filter(binary::isSameAs).isPresent();
         } catch (AgentException e) {
             return false; // a process is running but does not respond
         }

@@ -144,7 +144,7 @@ public record NodeBinary(
     }
 
     /** Returns the full command line. */
-    List<String> line() {
+    List<String> commandLine() {
         List<String> line = new ArrayList<>(command);
         line.addAll(arguments);
         return line;

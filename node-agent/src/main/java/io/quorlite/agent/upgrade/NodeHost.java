@@ -30,5 +30,5 @@ interface NodeHost {
      *
      * @throws io.quorlite.agent.refusal.AgentException if the node exits or the wait times out
      */
-    void start(NodeBinary program) throws IOException, InterruptedException;
+    void start(NodeBinary binary) throws IOException, InterruptedException;
 }

@@ -20,13 +20,13 @@ public final class NodeUpgrade {
      * The assumed worst-case speed of copying the database before an upgrade. Used to estimate how long the
      * cluster-wide upgrade lock must be held.
      */
-    private static final long BYTES_A_SECOND = 10 << 20;
+    private static final long COPY_BYTES_PER_SECOND = 10 << 20;
 
     private final DataFolder folder;
-    private final ChangeFile file;
+    private final UpgradeStateFile file;
     private final LocalHost host;
     private final UpgradeCoordinator cluster;
-    private final VersionSwitch changeover;
+    private final VersionSwitch versionSwitch;
     private final UpgradeListener progress;
     private final Duration lockTimeout;
     private final Duration startMax;
@@ -39,10 +39,10 @@ public final class NodeUpgrade {
      */
     public NodeUpgrade(DataFolder folder, UpgradeListener progress, Duration lockTimeout, Duration startMax) {
         this.folder = folder;
-        this.file = new ChangeFile(folder);
+        this.file = new UpgradeStateFile(folder);
         this.host = new LocalHost(folder, startMax, progress);
         this.cluster = new UpgradeCoordinator(folder, progress);
-        this.changeover = new VersionSwitch(host, file, progress);
+        this.versionSwitch = new VersionSwitch(host, file, progress);
         this.progress = progress;
         this.lockTimeout = lockTimeout;
         this.startMax = startMax;
@@ -61,7 +61,7 @@ public final class NodeUpgrade {
 
     /** Upgrades the node to the version of the binary that runs this command. */
     public Done upgrade() throws IOException, InterruptedException {
-        host.requireOwn();
+        host.requireRestartable();
         try (FileChannel lock = file.lock()) {
             return upgradeLocked();
         }
@@ -71,10 +71,10 @@ public final class NodeUpgrade {
         Optional<UpgradeState> interrupted = interrupted();
         if (interrupted.isPresent()) {
             UpgradeState change = interrupted.get();
-            finish(change.goesBack() ? change : change.withTarget(host.thisProgram(change.from())));
+            finish(change.goesBack() ? change : change.withTarget(host.thisBinary(change.from())));
         }
         NodeBinary running = running();
-        NodeBinary target = host.thisProgram(running);
+        NodeBinary target = host.thisBinary(running);
         String self = cluster.self();
         if (!running.isSameAs(target)) {
             Requirements.requireCompatible(Readiness.version(cluster.status()), running, target);
@@ -89,7 +89,7 @@ public final class NodeUpgrade {
 
     /** Rolls the node back to the version that it ran before the last upgrade, keeping the current data. */
     public Done rollBack() throws IOException, InterruptedException {
-        host.requireOwn();
+        host.requireRestartable();
         try (FileChannel lock = file.lock()) {
             return rollBackLocked();
         }
@@ -110,16 +110,16 @@ public final class NodeUpgrade {
         }
         NodeBinary running = running();
         Release version = Readiness.version(cluster.status());
-        UpgradeState made = file.read()
+        UpgradeState completed = file.read()
                 .filter(change -> change.step() == UpgradeState.Step.DONE && !change.goesBack())
                 .filter(change -> running.isSameAs(change.to()))
                 .orElseThrow(() -> Requirements.nothingToRollBack(version, running));
-        Requirements.requireNotFinalized(version, made.from());
-        Requirements.requireUsable(made.from(), folder);
+        Requirements.requireNotFinalized(version, completed.from());
+        Requirements.requireUsable(completed.from(), folder);
         String self = cluster.self();
-        change(self, made.rollback());
+        change(self, completed.rollback());
         cluster.releaseLock(self);
-        return new Done(self, running.version(), made.from().version());
+        return new Done(self, running.version(), completed.from().version());
     }
 
     private NodeBinary running() throws IOException {
@@ -157,7 +157,7 @@ public final class NodeUpgrade {
     private void resume(UpgradeState change) throws IOException, InterruptedException {
         Optional<NodeBinary> serving = host.serving();
         if (serving.isEmpty() || serving.get().isSameAs(change.wanted())) {
-            changeover.run(change);
+            versionSwitch.run(change);
         } else {
             change(cluster.self(), change.restarted());
         }
@@ -167,9 +167,9 @@ public final class NodeUpgrade {
     private void revert(UpgradeState change) throws IOException, InterruptedException {
         try {
             resume(change.failed(new AgentException(ExitCode.INTERRUPTED, "The upgrade was interrupted.")));
-        } catch (AgentException refusal) {
-            if (!refusal.code().equals(VersionSwitch.TAKEN_BACK)) {
-                throw refusal;
+        } catch (AgentException error) {
+            if (!error.code().equals(VersionSwitch.TAKEN_BACK)) {
+                throw error;
             }
         }
     }
@@ -178,15 +178,15 @@ public final class NodeUpgrade {
         // The cluster-wide upgrade lock must not expire before the node has stopped, copied its database and started,
         // and possibly returned to its previous version.
         long bytes = Files.size(folder.root().resolve("db").resolve("quorlite.db"));
-        Duration longest = startMax.multipliedBy(3).plusSeconds(bytes / BYTES_A_SECOND);
-        cluster.acquireLock(self, change.wanted().version(), lockTimeout, longest);
+        Duration lockTtl = startMax.multipliedBy(3).plusSeconds(bytes / COPY_BYTES_PER_SECOND);
+        cluster.acquireLock(self, change.wanted().version(), lockTimeout, lockTtl);
         try {
-            changeover.run(change);
-        } catch (AgentException refusal) {
-            if (refusal.code().equals(VersionSwitch.TAKEN_BACK)) {
+            versionSwitch.run(change);
+        } catch (AgentException error) {
+            if (error.code().equals(VersionSwitch.TAKEN_BACK)) {
                 cluster.releaseLock(self);
             }
-            throw refusal;
+            throw error;
         }
     }
 }

@@ -18,22 +18,22 @@ final class Readiness {
      * Returns why no node should restart now, such as a missing leader or an unhealthy or lagging member. Returns empty
      * if a restart is safe.
      *
-     * @param answers tests whether a peer address accepts connections; used for members without an admin API
+     * @param acceptsConnections tests whether a peer address accepts connections; used for members without an admin API
      */
-    static Optional<String> obstacle(ClusterStatus status, Predicate<String> answers) {
+    static Optional<String> obstacle(ClusterStatus status, Predicate<String> acceptsConnections) {
         if (status.hasNoLeader()) {
             return Optional.of("the cluster has no leader");
         }
         return status.members().stream()
-                .map(member -> obstacle(member, answers))
+                .map(member -> obstacle(member, acceptsConnections))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    private static Optional<String> obstacle(MemberStatus member, Predicate<String> answers) {
+    private static Optional<String> obstacle(MemberStatus member, Predicate<String> acceptsConnections) {
         String name = member.name();
         boolean unknown = member.state().equals("unknown");
-        if (unknown ? !answers.test(member.peerAddress()) : !member.isHealthy()) {
+        if (unknown ? !acceptsConnections.test(member.peerAddress()) : !member.isHealthy()) {
             return Optional.of(name + " is " + (unknown ? "down" : member.state()) + ": " + member.message());
         }
         if (member.role().equals("joining")) {
@@ -52,8 +52,8 @@ final class Readiness {
      * Returns whether a member other than {@code self} is known to run a release older than the version
      * {@code program}.
      */
-    static boolean hasOlder(ClusterStatus status, @Nullable String self, String program) {
-        Optional<Release> own = Release.of(program);
+    static boolean hasOlder(ClusterStatus status, @Nullable String self, String binaryVersion) {
+        Optional<Release> own = Release.of(binaryVersion);
         return own.isPresent()
                 && status.members().stream()
                         .filter(member -> !member.name().equals(self))

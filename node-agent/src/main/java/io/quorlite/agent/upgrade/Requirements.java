@@ -110,18 +110,18 @@ final class Requirements {
                             + " is missing or not executable.",
                     "Reinstall that version at the same path.");
         }
-        List<String> line = new ArrayList<>(former.command());
-        line.addAll(List.of("config", "validate", "--data-dir", folder.root().toString()));
-        ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+        List<String> commandLine = new ArrayList<>(former.command());
+        commandLine.addAll(List.of("config", "validate", "--data-dir", folder.root().toString()));
+        ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
         former.setEnvironment(builder.environment());
         Process process = builder.start();
         process.getOutputStream().close();
-        String words = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new AgentException(
                     ExitCode.USAGE,
                     "SETTINGS",
-                    "Version " + former.version() + " rejects the current configuration: " + words.strip(),
+                    "Version " + former.version() + " rejects the current configuration: " + output.strip(),
                     "Remove the settings that this older version does not support from " + folder.config()
                             + " and the config.d directory next to it.");
         }

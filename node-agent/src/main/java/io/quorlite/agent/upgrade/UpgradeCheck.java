@@ -57,12 +57,12 @@ public final class UpgradeCheck {
     /**
      * Runs all pre-upgrade checks.
      *
-     * @param answers tests whether a peer address accepts connections; used for members without an admin API
+     * @param acceptsConnections tests whether a peer address accepts connections; used for members without an admin API
      */
-    static List<Finding> findings(ClusterStatus status, Host host, Predicate<String> answers) {
+    static List<Finding> findings(ClusterStatus status, Host host, Predicate<String> acceptsConnections) {
         return List.of(
                 versions(status, host.program()),
-                members(status, answers),
+                members(status, acceptsConnections),
                 clients(status),
                 backup(status),
                 diskSpace(host),
@@ -81,8 +81,8 @@ public final class UpgradeCheck {
                 : new Finding(VERSIONS, all + "; this binary is " + program, Verdict.REJECT, obstacle);
     }
 
-    private static Finding members(ClusterStatus status, Predicate<String> answers) {
-        Optional<String> obstacle = Readiness.obstacle(status, answers);
+    private static Finding members(ClusterStatus status, Predicate<String> acceptsConnections) {
+        Optional<String> obstacle = Readiness.obstacle(status, acceptsConnections);
         return obstacle.isEmpty()
                 ? pass("members", "all healthy")
                 : new Finding(

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * block.
  */
 final class UpgradeCoordinator {
-    private static final Duration CALL = Duration.ofSeconds(15);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
     private static final int CONNECT_MILLIS = 1_500;
     private static final long POLL_MILLIS = 1_000;
 
@@ -60,11 +60,11 @@ final class UpgradeCoordinator {
 
     /** Returns the name of the node on this host. */
     String self() {
-        return node.get("/v1/node", NodeStatus.class, CALL).name();
+        return node.get("/v1/node", NodeStatus.class, CALL_TIMEOUT).name();
     }
 
     ClusterStatus status() {
-        return node.get("/v1/status", ClusterStatus.class, CALL);
+        return node.get("/v1/status", ClusterStatus.class, CALL_TIMEOUT);
     }
 
     /**
@@ -73,25 +73,25 @@ final class UpgradeCoordinator {
      *
      * @param self this node's name
      * @param version the node's target version
-     * @param longest the maximum time to wait
-     * @param change the maximum duration of the upgrade, after which the lock expires
+     * @param timeout the maximum time to wait
+     * @param lockTtl the maximum duration of the upgrade, after which the lock expires
      */
-    void acquireLock(String self, String version, Duration longest, Duration change) throws InterruptedException {
+    void acquireLock(String self, String version, Duration timeout, Duration lockTtl) throws InterruptedException {
         if (status().members().size() == 1) {
             return;
         }
-        long deadlineNanos = System.nanoTime() + longest.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         long quietNanos = System.nanoTime();
         while (true) {
-            boolean patient = System.nanoTime() - quietNanos < LEADER_DEFERRAL_NANOS;
-            Optional<String> reason = tryAcquire(self, patient ? version : "", change);
+            boolean deferToFollowers = System.nanoTime() - quietNanos < LEADER_DEFERRAL_NANOS;
+            Optional<String> reason = tryAcquire(self, deferToFollowers ? version : "", lockTtl);
             if (reason.isEmpty()) {
                 break;
             }
             if (!reason.equals(LEADS)) {
                 quietNanos = System.nanoTime();
             }
-            pause(self, reason.get(), longest, deadlineNanos);
+            pause(self, reason.get(), timeout, deadlineNanos);
         }
         transferLeadership(self);
     }
@@ -100,26 +100,26 @@ final class UpgradeCoordinator {
      * Tries once to acquire the cluster-wide upgrade lock. Returns empty on success, otherwise the reason to keep
      * waiting, such as another node's upgrade, an unhealthy member or a request that timed out.
      */
-    private Optional<String> tryAcquire(String self, String version, Duration change) {
+    private Optional<String> tryAcquire(String self, String version, Duration lockTtl) {
         try {
             ClusterStatus status = status();
-            try (UpgradeLock turn = lock(self, status)) {
-                Optional<String> reason = reasonToWait(turn, status, self, version);
+            try (UpgradeLock upgradeLock = lock(self, status)) {
+                Optional<String> reason = reasonToWait(upgradeLock, status, self, version);
                 if (reason.isPresent()) {
                     return reason;
                 }
-                if (!turn.tryAcquire(change)) {
+                if (!upgradeLock.tryAcquire(lockTtl)) {
                     return Optional.of(ANOTHER + CHANGED);
                 }
                 Optional<String> obstacle = Readiness.obstacle(
                         status(), UpgradeCoordinator::acceptsConnections); // check again while holding the lock
                 if (obstacle.isPresent()) {
-                    turn.release();
+                    upgradeLock.release();
                 }
                 return obstacle;
             }
-        } catch (AgentException refusal) {
-            return Optional.of(transientReason(refusal));
+        } catch (AgentException error) {
+            return Optional.of(transientReason(error));
         }
     }
 
@@ -127,15 +127,15 @@ final class UpgradeCoordinator {
      * Converts a transient error (timeout or no leader) to the reason that is shown while the upgrade waits and
      * retries. Rethrows any other error.
      */
-    private static String transientReason(AgentException refusal) {
-        if (refusal.exitCode() != ExitCode.TIMEOUT && refusal.exitCode() != ExitCode.NO_LEADER) {
-            throw refusal;
+    private static String transientReason(AgentException error) {
+        if (error.exitCode() != ExitCode.TIMEOUT && error.exitCode() != ExitCode.NO_LEADER) {
+            throw error;
         }
         return "the node timed out or has no leader";
     }
 
-    private static Optional<String> reasonToWait(UpgradeLock turn, ClusterStatus status, String self, String version) {
-        OptionalInt other = turn.otherHolder();
+    private static Optional<String> reasonToWait(UpgradeLock upgradeLock, ClusterStatus status, String self, String version) {
+        OptionalInt other = upgradeLock.otherHolder();
         if (other.isPresent()) {
             List<String> names = inOrder(status);
             return Optional.of((other.getAsInt() < names.size() ? names.get(other.getAsInt()) : ANOTHER) + CHANGED);
@@ -147,14 +147,14 @@ final class UpgradeCoordinator {
         return self.equals(status.leader()) && Readiness.hasOlder(status, self, version) ? LEADS : Optional.empty();
     }
 
-    private void pause(String self, String reason, Duration longest, long deadlineNanos) throws InterruptedException {
+    private void pause(String self, String reason, Duration timeout, long deadlineNanos) throws InterruptedException {
         if (System.nanoTime() - deadlineNanos >= 0) {
             // the last attempt may have acquired the lock although its request failed
             var unused = tryRelease(self, true);
             throw new AgentException(
                     ExitCode.DEGRADED,
                     "NOT_ITS_TURN",
-                    "Timed out after " + longest.toSeconds() + " s waiting to restart this node (" + reason
+                    "Timed out after " + timeout.toSeconds() + " s waiting to restart this node (" + reason
                             + "). Nothing was changed.",
                     "For details: node-agent status");
         }
@@ -196,22 +196,22 @@ final class UpgradeCoordinator {
             if (reason.isPresent() && !anyway) {
                 return reason;
             }
-            try (UpgradeLock turn = lock(self, status)) {
-                turn.releaseIfHeld();
+            try (UpgradeLock upgradeLock = lock(self, status)) {
+                upgradeLock.releaseIfHeld();
             }
             return Optional.empty();
-        } catch (AgentException refusal) {
-            return Optional.of(transientReason(refusal));
+        } catch (AgentException error) {
+            return Optional.of(transientReason(error));
         }
     }
 
     private UpgradeLock lock(String self, ClusterStatus status) {
-        NodeStatus local = node.get("/v1/node", NodeStatus.class, CALL);
+        NodeStatus local = node.get("/v1/node", NodeStatus.class, CALL_TIMEOUT);
         String address = Files.exists(folder.etcdSocket())
                 ? "unix://" + folder.etcdSocket()
                 : local.addresses().client().get(0);
-        int place = Math.max(0, inOrder(status).indexOf(self));
-        return new UpgradeLock(EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), place);
+        int nodeIndex = Math.max(0, inOrder(status).indexOf(self));
+        return new UpgradeLock(EtcdConnection.open(address, new ClientCredentials("--", null, null, null)), nodeIndex);
     }
 
     /** Returns the member names sorted by member ID, an order that is the same on all hosts. */
@@ -235,12 +235,12 @@ final class UpgradeCoordinator {
                             member -> Readiness.release(member.version()).orElse(Release.FIRST)))
                     .map(MemberStatus::name);
             if (self.equals(status.leader()) && successor.isPresent()) {
-                var unused = node.call("POST", "/v1/leader", Map.of("to", successor.get()), CALL);
+                var unused = node.call("POST", "/v1/leader", Map.of("to", successor.get()), CALL_TIMEOUT);
                 progress.done("leadership", "transferred to " + successor.get());
             }
-        } catch (AgentException refusal) {
+        } catch (AgentException error) {
             progress.inProgress(
-                    "leadership transfer failed and will be retried when the node stops: " + refusal.getMessage());
+                    "leadership transfer failed and will be retried when the node stops: " + error.getMessage());
         }
     }
 

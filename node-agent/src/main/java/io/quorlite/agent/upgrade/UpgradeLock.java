@@ -54,26 +54,26 @@ final class UpgradeLock implements AutoCloseable {
 
     /** Returns the lock holder's index in the list of members sorted by ID, or empty if the lock is free. */
     private OptionalInt holder() {
-        LeaseTimeToLiveRequest question =
+        LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build();
-        LeaseTimeToLiveResponse lease = node.withRetries(() -> node.leases().leaseTimeToLive(question));
+        LeaseTimeToLiveResponse lease = node.withRetries(() -> node.leases().leaseTimeToLive(request));
         return lease.getTTL() <= 0 ? OptionalInt.empty() : OptionalInt.of((int) (lease.getGrantedTTL() % NODES_MAX));
     }
 
     /**
      * Acquires the lock if it is free, and returns whether this node now holds it.
      *
-     * @param longest the minimum time until the lock expires
+     * @param ttl the minimum time until the lock expires
      */
-    boolean tryAcquire(Duration longest) {
+    boolean tryAcquire(Duration ttl) {
         if (isOwn()) {
             release(); // an interrupted attempt left this lease, and it may be about to expire: grant a new one
         }
-        LeaseGrantRequest wish = LeaseGrantRequest.newBuilder()
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setID(LEASE)
-                .setTTL((longest.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex)
+                .setTTL((ttl.toSeconds() / NODES_MAX + 1) * NODES_MAX + nodeIndex)
                 .build();
-        return node.withRetries(() -> isDone(() -> node.leases().leaseGrant(wish), Status.Code.FAILED_PRECONDITION))
+        return node.withRetries(() -> isDone(() -> node.leases().leaseGrant(request), Status.Code.FAILED_PRECONDITION))
                 || isOwn(); // the response to an earlier grant may have been lost
     }
 
@@ -86,16 +86,16 @@ final class UpgradeLock implements AutoCloseable {
     }
 
     void release() {
-        LeaseRevokeRequest wish = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
-        var unused = node.withRetries(() -> isDone(() -> node.leases().leaseRevoke(wish), Status.Code.NOT_FOUND));
+        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
+        var unused = node.withRetries(() -> isDone(() -> node.leases().leaseRevoke(request), Status.Code.NOT_FOUND));
     }
 
-    private static boolean isDone(Runnable call, Status.Code refusal) {
+    private static boolean isDone(Runnable call, Status.Code expectedFailure) {
         try {
             call.run();
             return true;
         } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == refusal) {
+            if (e.getStatus().getCode() == expectedFailure) {
                 return false;
             }
             throw e;

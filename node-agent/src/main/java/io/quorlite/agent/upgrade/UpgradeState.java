@@ -39,9 +39,9 @@ public record UpgradeState(
      * version.
      */
     public record Failure(ExitCode exitCode, String code, String message, String hint) {
-        static Failure of(AgentException refusal) {
+        static Failure of(AgentException error) {
             return new Failure(
-                    refusal.exitCode(), refusal.code(), String.valueOf(refusal.getMessage()), refusal.hint());
+                    error.exitCode(), error.code(), String.valueOf(error.getMessage()), error.hint());
         }
     }
 

@@ -31,9 +31,9 @@ public record UpgradeStatus(State state, String text, String next) {
     /**
      * Derives the upgrade status from the cluster's status.
      *
-     * @param program the version of the binary that runs the command
+     * @param binaryVersion the version of the binary that runs the command
      */
-    public static UpgradeStatus of(ClusterStatus status, String program) {
+    public static UpgradeStatus of(ClusterStatus status, String binaryVersion) {
         Release cluster = Readiness.version(status);
         Release newest = status.members().stream()
                 .map(member -> Readiness.release(member.version()))
@@ -41,7 +41,7 @@ public record UpgradeStatus(State state, String text, String next) {
                 .max(Release::compareTo)
                 .orElse(cluster);
         Release goal =
-                Release.of(program).filter(own -> own.compareTo(newest) > 0).orElse(newest);
+                Release.of(binaryVersion).filter(own -> own.compareTo(newest) > 0).orElse(newest);
         List<String> behind = status.members().stream()
                 .filter(member -> isBehind(member.version(), goal))
                 .map(MemberStatus::name)
@@ -52,7 +52,7 @@ public record UpgradeStatus(State state, String text, String next) {
             return new UpgradeStatus(
                     State.UNDER_WAY,
                     untouched
-                            ? "All nodes run an older version than this binary (" + program
+                            ? "All nodes run an older version than this binary (" + binaryVersion
                                     + "). To check whether they can be upgraded:"
                             : "Still to be upgraded: " + names + ". Run with the newer binary:",
                     untouched ? "upgrade check" : "upgrade run");

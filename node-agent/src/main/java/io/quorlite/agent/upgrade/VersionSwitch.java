@@ -26,10 +26,10 @@ final class VersionSwitch {
     static final String NODE_DOWN = "NODE_DOWN";
 
     private final NodeHost host;
-    private final ChangeFile file;
+    private final UpgradeStateFile file;
     private final UpgradeListener progress;
 
-    VersionSwitch(NodeHost host, ChangeFile file, UpgradeListener progress) {
+    VersionSwitch(NodeHost host, UpgradeStateFile file, UpgradeListener progress) {
         this.host = host;
         this.file = file;
         this.progress = progress;
@@ -91,13 +91,13 @@ final class VersionSwitch {
         try {
             host.start(change.from());
         } catch (IOException | AgentException e) {
-            AgentException refusal = ErrorTranslator.toAgentException(e);
-            if (refusal.exitCode() == ExitCode.TIMEOUT) {
+            AgentException error = ErrorTranslator.toAgentException(e);
+            if (error.exitCode() == ExitCode.TIMEOUT) {
                 // The node is running but not ready, for example because there is no quorum. Its data is not at fault,
                 // so do not restore the database copy.
                 served = "is running again (not ready yet)";
             } else {
-                startOnCopy(change, refusal);
+                startOnCopy(change, error);
             }
         }
         progress.done("as before", "reverted", "version " + change.from().version() + " " + served);
@@ -112,10 +112,10 @@ final class VersionSwitch {
                 reason.hint());
     }
 
-    private void startOnCopy(UpgradeState change, AgentException refusal) throws IOException, InterruptedException {
+    private void startOnCopy(UpgradeState change, AgentException error) throws IOException, InterruptedException {
         host.stop();
         if (change.goesBack() || !host.restoreDatabaseCopy()) {
-            throw down(change, refusal);
+            throw down(change, error);
         }
         progress.done("database", "restored from the pre-upgrade copy; later writes are replayed from the Raft log");
         try {

@@ -423,7 +423,7 @@ class ClusterSummaryTest {
                 null,
                 false,
                 failure);
-        return ClusterSummary.of(status(1, 1, 1_000, ENDS), known, answers, ClusterSummary.Validity.EVER, backup, NOW)
+        return ClusterSummary.of(status(1, 1, 1_000, ENDS), known, answers, ClusterSummary.Validity.ALWAYS, backup, NOW)
                 .warnings();
     }
 

@@ -16,7 +16,7 @@ final class RejectionLogTest {
             log.rejected("GET /v1/members", "192.0.2.1", "no certificate was shown");
         }
         assertThat(lines)
-                .hasSize(AdminRejectionLog.LINES_A_MINUTE)
+                .hasSize(AdminRejectionLog.LINES_PER_MINUTE)
                 .containsOnly("admin request GET /v1/members from 192.0.2.1 rejected: no certificate was shown");
 
         log.endMinute();

@@ -35,7 +35,7 @@ class RunLineParserTest {
             parser.parseArgs(line.split(" "));
             RunCommand command =
                     Objects.requireNonNull(parser.getSubcommands().get("run")).getCommand();
-            assertThat(plain).isEqualTo(command.line());
+            assertThat(plain).isEqualTo(command.nodeRun());
         }
     }
 

@@ -131,12 +131,12 @@ class UpgradeStatusTest {
                 List.of("HOME=/root", "NODE_AGENT_HEAP=2g", "JAVA_HOME=/jdk"),
                 "/srv",
                 OLD);
-        assertThat(running.line()).containsExactly("/old/bin/node-agent", "run", "--name", "n1");
+        assertThat(running.commandLine()).containsExactly("/old/bin/node-agent", "run", "--name", "n1");
         assertThat(running.environment()).isEqualTo(Map.of("NODE_AGENT_HEAP", "2g", "JAVA_HOME", "/jdk"));
 
         NodeBinary next = running.replacedBy(
                 List.of("/new/bin/node-agent"), NEW, Map.of("PATH", "/bin", "NODE_AGENT_CACHE", "none"));
-        assertThat(next.line()).containsExactly("/new/bin/node-agent", "run", "--name", "n1");
+        assertThat(next.commandLine()).containsExactly("/new/bin/node-agent", "run", "--name", "n1");
         assertThat(next.environment()).isEqualTo(Map.of("NODE_AGENT_HEAP", "2g", "NODE_AGENT_CACHE", "none"));
         assertThat(Json.read(Json.write(running), NodeBinary.class)).isEqualTo(running);
 

@@ -117,15 +117,15 @@ class VersionSwitchTest {
 
     private final Host host = new Host();
 
-    private ChangeFile file(String name) {
-        return new ChangeFile(new DataFolder(temp.resolve(name)));
+    private UpgradeStateFile file(String name) {
+        return new UpgradeStateFile(new DataFolder(temp.resolve(name)));
     }
 
-    private void run(ChangeFile file, UpgradeState change) throws Exception {
+    private void run(UpgradeStateFile file, UpgradeState change) throws Exception {
         new VersionSwitch(host, file, SILENT).run(change);
     }
 
-    private AgentException refused(ChangeFile file, UpgradeState change) {
+    private AgentException refused(UpgradeStateFile file, UpgradeState change) {
         return catchThrowableOfType(AgentException.class, () -> run(file, change));
     }
 
@@ -154,7 +154,7 @@ class VersionSwitchTest {
             trouble.make(host);
             boolean works = host.broken.isEmpty();
             host.killedAt = place;
-            ChangeFile file = file("at-" + place);
+            UpgradeStateFile file = file("at-" + place);
             Throwable end = catchThrowable(() -> new VersionSwitch(host, file, SILENT).run(UpgradeState.to(OLD, NEW)));
             boolean died = end instanceof Killed;
             if (died) {
@@ -199,7 +199,7 @@ class VersionSwitchTest {
     void reportsNodeDownIfNeitherVersionStarts() throws Exception {
         host.broken.addAll(List.of("0.1.0", "0.2.0"));
         host.logReaches = false;
-        ChangeFile file = file("n1");
+        UpgradeStateFile file = file("n1");
 
         AgentException refusal = refused(file, UpgradeState.to(OLD, NEW));
 
@@ -227,7 +227,7 @@ class VersionSwitchTest {
     @Test
     void copiesDatabaseAgainIfNodeServedAfterInterruption() throws Exception {
         host.killedAt = 4; // after the stop and the database copy
-        ChangeFile file = file("n1");
+        UpgradeStateFile file = file("n1");
         assertThat(catchThrowable(() -> run(file, UpgradeState.to(OLD, NEW)))).isInstanceOf(Killed.class);
         UpgradeState left = file.read().orElseThrow();
         assertThat(left.wanted()).isEqualTo(NEW);
@@ -243,7 +243,7 @@ class VersionSwitchTest {
 
     @Test
     void rollbackKeepsCurrentData() throws Exception {
-        ChangeFile file = file("n1");
+        UpgradeStateFile file = file("n1");
         run(file, UpgradeState.to(OLD, NEW));
         host.data = "later";
 

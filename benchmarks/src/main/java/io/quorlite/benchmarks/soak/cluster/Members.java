@@ -52,8 +52,8 @@ public final class Members implements AutoCloseable {
     /** Initializes the first node, joins the others, and waits until the cluster can tolerate a node failure. */
     public void form() throws IOException, InterruptedException {
         members.get(0).init();
-        for (SoakNode newcomer : members.subList(1, SIZE)) {
-            newcomer.join(members.get(0));
+        for (SoakNode joiningNode : members.subList(1, SIZE)) {
+            joiningNode.join(members.get(0));
         }
         members.get(0).run("status", "--wait", "ha", "--timeout", "120s");
     }

@@ -69,22 +69,22 @@ public final class LeakDetector {
         double[] values = recording.ofNode(node, quantity);
         if (quantity.span() == Quantity.Span.RUN) {
             Lifetime run = new Lifetime(0, end);
-            return finding(node, quantity, run, Trend.ofFloors(Series.of(seconds, values, run::judges)));
+            return finding(node, quantity, run, Trend.ofFloors(Series.of(seconds, values, run::isEvaluated)));
         }
-        Lifetime life = longestLife(node);
+        Lifetime uptime = longestUptime(node);
         if (quantity.span() == Quantity.Span.LIFE) {
-            return finding(node, quantity, life, Trend.ofLevels(Series.of(seconds, values, life::judges)));
+            return finding(node, quantity, uptime, Trend.ofLevels(Series.of(seconds, values, uptime::isEvaluated)));
         }
-        DoublePredicate calm = at -> life.judges(at) && !isNearRestart(at);
-        LeakFinding latency = finding(node, quantity, life, Trend.ofLevels(Series.of(seconds, values, calm)));
+        DoublePredicate calm = at -> uptime.isEvaluated(at) && !isNearRestart(at);
+        LeakFinding latency = finding(node, quantity, uptime, Trend.ofLevels(Series.of(seconds, values, calm)));
         boolean inProportion = Trend.ofLevels(Series.of(seconds, toControl(values), calm))
                 .filter(rise -> rise.keepsGrowing(PROPORTION * rise.first()))
                 .isPresent();
         return new LeakFinding(latency.node(), quantity, latency.rise(), latency.rises() && inProportion);
     }
 
-    private LeakFinding finding(int node, Quantity quantity, Lifetime life, Optional<Trend> rise) {
-        double more = life.to - life.from < YOUNG_SECONDS ? YOUNG_ALLOWANCE_FACTOR : 1;
+    private LeakFinding finding(int node, Quantity quantity, Lifetime uptime, Optional<Trend> rise) {
+        double more = uptime.to - uptime.from < YOUNG_SECONDS ? YOUNG_ALLOWANCE_FACTOR : 1;
         boolean rises = rise.filter(one -> one.keepsGrowing(more * quantity.allowance(one.first())))
                 .isPresent();
         return new LeakFinding(recording.nodes().get(node), quantity, rise, rises);
@@ -104,16 +104,16 @@ public final class LeakDetector {
                 .anyMatch(mark -> at >= mark.from() && at <= mark.to() + RESTART_SETTLE_SECONDS);
     }
 
-    private Lifetime longestLife(int node) {
+    private Lifetime longestUptime(int node) {
         Lifetime longest = new Lifetime(0, 0);
-        double born = 0;
+        double startedAt = 0;
         for (Restart mark : recording.marks()) {
             if (mark.node() == node) {
-                longest = longest.orLonger(new Lifetime(born, mark.from()));
-                born = mark.to();
+                longest = longest.orLonger(new Lifetime(startedAt, mark.from()));
+                startedAt = mark.to();
             }
         }
-        return longest.orLonger(new Lifetime(born, end));
+        return longest.orLonger(new Lifetime(startedAt, end));
     }
 
     /** The lifetime of a process, in seconds since the start of the run. */
@@ -122,7 +122,7 @@ public final class LeakDetector {
             return other.to - other.from > to - from ? other : this;
         }
 
-        boolean judges(double at) {
+        boolean isEvaluated(double at) {
             return at >= from + WARM_UP_FRACTION * (to - from) && at <= to;
         }
     }

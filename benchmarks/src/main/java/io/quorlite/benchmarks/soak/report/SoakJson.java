@@ -64,7 +64,7 @@ public final class SoakJson {
         }
         return GSON.toJson(new Columns(
                 verdict.passed(),
-                verdict.word(),
+                verdict.summary(),
                 run.facts,
                 recording.marks(),
                 column(recording.seconds()),

@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record SoakVerdict(@Nullable String wrong, List<LeakFinding> findings) {
     public boolean passed() {
-        return wrong == null && isJudged() && findings.stream().noneMatch(LeakFinding::rises);
+        return wrong == null && isEvaluated() && findings.stream().noneMatch(LeakFinding::rises);
     }
 
     /** Returns whether the run was long enough to evaluate at least one quantity. */
-    boolean isJudged() {
+    boolean isEvaluated() {
         return findings.stream().anyMatch(finding -> finding.rise().isPresent());
     }
 
-    String word() {
+    String summary() {
         if (wrong != null) {
             return "FAILED, wrong response or error: " + wrong;
         }
-        if (!isJudged()) {
+        if (!isEvaluated()) {
             return "FAILED: the run was too short to evaluate";
         }
         List<String> rising = findings.stream()

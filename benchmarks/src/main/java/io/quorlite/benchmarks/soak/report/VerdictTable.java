@@ -29,7 +29,7 @@ public final class VerdictTable {
                         finding -> table.append(' ').append(cell(finding)).append(" |"));
             }
         }
-        return table.append("\n\n").append(verdict.word()).toString();
+        return table.append("\n\n").append(verdict.summary()).toString();
     }
 
     private static String cell(LeakFinding finding) {

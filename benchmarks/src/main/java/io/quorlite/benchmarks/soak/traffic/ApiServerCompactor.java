@@ -18,28 +18,28 @@ final class ApiServerCompactor {
     private static final String KEY = "compact_rev_key";
 
     private final List<MemberClient> apis;
-    private final WatchChecker chronicle;
-    private int turn;
+    private final WatchChecker watchChecker;
+    private int nextMember;
     private long version;
     private long revisionBefore;
     private long compacted;
 
-    ApiServerCompactor(List<MemberClient> apis, WatchChecker chronicle) {
+    ApiServerCompactor(List<MemberClient> apis, WatchChecker watchChecker) {
         this.apis = apis;
-        this.chronicle = chronicle;
+        this.watchChecker = watchChecker;
     }
 
     /** Runs one compaction cycle and returns the number of requests made. */
     int next() {
-        turn++;
-        TxnResponse answer = moveClock();
-        version = answer.getSucceeded()
+        nextMember++;
+        TxnResponse response = updateCompactKey();
+        version = response.getSucceeded()
                 ? version + 1
-                : answer.getResponses(0).getResponseRange().getKvs(0).getVersion();
+                : response.getResponses(0).getResponseRange().getKvs(0).getVersion();
         // Do not compact past the slowest watch: a restarted member may lag by more than one cycle, and its watches
         // must be able to resume.
-        long revision = Math.min(revisionBefore, chronicle.reportedByAll());
-        revisionBefore = answer.getHeader().getRevision();
+        long revision = Math.min(revisionBefore, watchChecker.reportedByAll());
+        revisionBefore = response.getHeader().getRevision();
         if (revision <= compacted) {
             return 1;
         }
@@ -53,7 +53,7 @@ final class ApiServerCompactor {
      * Updates {@code compact_rev_key} if its version is unchanged, and otherwise reads it. Uses the first member that
      * responds, as if each member had its own API server.
      */
-    private TxnResponse moveClock() {
+    private TxnResponse updateCompactKey() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(ApiServerRequests.key(KEY))
@@ -72,12 +72,12 @@ final class ApiServerCompactor {
                 if (others == 0 || !ExpectedErrors.isUnavailable(e.getStatus())) {
                     throw e;
                 }
-                turn++;
+                nextMember++;
             }
         }
     }
 
     private MemberClient api() {
-        return apis.get(turn % apis.size());
+        return apis.get(nextMember % apis.size());
     }
 }

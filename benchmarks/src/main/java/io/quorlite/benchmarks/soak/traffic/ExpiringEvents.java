@@ -17,19 +17,19 @@ final class ExpiringEvents {
 
     private static final int BYTES = 700;
     /** The fraction of a lease's TTL during which new Kubernetes events are still attached to that lease. */
-    private static final double TAKING = 0.2;
+    private static final double LEASE_REUSE_FRACTION = 0.2;
 
     private record Lease(long id, long grantedNanos) {}
 
     private final AbortSignal alarm;
-    private final WatchChecker chronicle;
+    private final WatchChecker watchChecker;
     private final Expiries expiries;
     private final AtomicLong numbers = new AtomicLong();
     private Lease lease = new Lease(0, 0); // guarded by this
 
-    ExpiringEvents(AbortSignal alarm, WatchChecker chronicle, Expiries expiries) {
+    ExpiringEvents(AbortSignal alarm, WatchChecker watchChecker, Expiries expiries) {
         this.alarm = alarm;
-        this.chronicle = chronicle;
+        this.watchChecker = watchChecker;
         this.expiries = expiries;
     }
 
@@ -49,18 +49,18 @@ final class ExpiringEvents {
         long number = numbers.incrementAndGet();
         String key = PREFIX + "event-" + number;
         ByteString value = Values.of(key, number, BYTES);
-        TxnResponse answer = api.kv().txn(ApiServerRequests.put(key, 0, value, current.id));
-        if (!answer.getSucceeded()) {
+        TxnResponse response = api.kv().txn(ApiServerRequests.put(key, 0, value, current.id));
+        if (!response.getSucceeded()) {
             alarm.raise(api.name() + " did not create the new key " + key + ", and reported that it already exists");
         }
-        chronicle.acknowledged(answer.getHeader().getRevision(), key, value);
+        watchChecker.acknowledged(response.getHeader().getRevision(), key, value);
         expiries.expect(key, current.grantedNanos);
     }
 
     private synchronized Lease lease(MemberClient api) {
         long now = System.nanoTime();
         long life = expiries.lifeSeconds();
-        if (lease.id == 0 || now - lease.grantedNanos > TAKING * TimeUnit.SECONDS.toNanos(life)) {
+        if (lease.id == 0 || now - lease.grantedNanos > LEASE_REUSE_FRACTION * TimeUnit.SECONDS.toNanos(life)) {
             long id = api.lease()
                     .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(life).build())
                     .getID();

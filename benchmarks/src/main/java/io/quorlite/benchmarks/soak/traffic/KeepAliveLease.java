@@ -20,13 +20,13 @@ final class KeepAliveLease {
     private final List<MemberClient> apis;
     private final AbortSignal alarm;
     private final long id;
-    private int turn;
+    private int nextMember;
     private @Nullable Stream stream;
 
     /** Grants the lease and attaches a key that must never expire. */
-    KeepAliveLease(List<MemberClient> apis, int first, WatchChecker chronicle, AbortSignal alarm) {
+    KeepAliveLease(List<MemberClient> apis, int first, WatchChecker watchChecker, AbortSignal alarm) {
         this.apis = apis;
-        this.turn = first;
+        this.nextMember = first;
         this.alarm = alarm;
         MemberClient api = apis.get(first);
         LeaseGrantRequest grant =
@@ -38,12 +38,12 @@ final class KeepAliveLease {
                 .txn(ApiServerRequests.put(key, 0, value, id))
                 .getHeader()
                 .getRevision();
-        chronicle.acknowledged(revision, key, value);
+        watchChecker.acknowledged(revision, key, value);
     }
 
     void renew() {
         if (stream == null || stream.over) {
-            MemberClient api = apis.get(turn++ % apis.size());
+            MemberClient api = apis.get(nextMember++ % apis.size());
             stream = new Stream();
             stream.requests = api.keepAlives().leaseKeepAlive(stream);
         }

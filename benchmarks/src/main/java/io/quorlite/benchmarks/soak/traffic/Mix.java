@@ -38,9 +38,9 @@ final class Mix {
     private final AtomicLong podsMade = new AtomicLong();
     private final AtomicLong heartbeatsMade = new AtomicLong();
 
-    Mix(AbortSignal alarm, WatchChecker chronicle, Expiries expiries) {
-        this.objects = new ObjectRequests(alarm, chronicle);
-        this.events = new ExpiringEvents(alarm, chronicle, expiries);
+    Mix(AbortSignal alarm, WatchChecker watchChecker, Expiries expiries) {
+        this.objects = new ObjectRequests(alarm, watchChecker);
+        this.events = new ExpiringEvents(alarm, watchChecker, expiries);
     }
 
     /** Sends one request, or several for a paginated list, and returns the number of successful requests. */
@@ -50,34 +50,34 @@ final class Mix {
         if (kind >= 98) {
             return objects.list(api, pods); // several requests, so no latency is recorded
         }
-        boolean asked = true;
+        boolean sent = true;
         if (kind < 34) {
-            asked = put(api, heartbeats, HEARTBEATS, heartbeatsMade, HEARTBEAT_BYTES);
+            sent = put(api, heartbeats, HEARTBEATS, heartbeatsMade, HEARTBEAT_BYTES);
         } else if (kind < 58) {
-            asked = put(api, pods, PODS, podsMade, POD_BYTES);
+            sent = put(api, pods, PODS, podsMade, POD_BYTES);
         } else if (kind < 62) {
             replacePod(api);
         } else if (kind < WRITES) {
             events.create(api);
         } else {
-            asked = get(api, kind < 90 ? pods : heartbeats);
+            sent = get(api, kind < 90 ? pods : heartbeats);
         }
-        if (asked) {
+        if (sent) {
             api.recordLatency(kind < WRITES, System.nanoTime() - dueNanos);
         }
-        return asked ? 1 : 0;
+        return sent ? 1 : 0;
     }
 
     /** Updates the least recently used object, or creates a new one while there are fewer than {@code size}. */
-    private boolean put(MemberClient api, ObjectPool population, int size, AtomicLong made, int bytes) {
-        StoredObject object = made.get() < size ? absent(population, made, bytes) : population.take();
+    private boolean put(MemberClient api, ObjectPool pool, int size, AtomicLong made, int bytes) {
+        StoredObject object = made.get() < size ? absent(pool, made, bytes) : pool.take();
         if (object == null) {
             return false; // all objects are in use by other requests
         }
         if (object.isCertain()) {
-            objects.put(api, population, object);
+            objects.put(api, pool, object);
         } else {
-            objects.get(api, population, object); // resolve the unknown outcome of its last write
+            objects.get(api, pool, object); // resolve the unknown outcome of its last write
         }
         return true;
     }
@@ -94,15 +94,15 @@ final class Mix {
         }
     }
 
-    private static StoredObject absent(ObjectPool population, AtomicLong made, int bytes) {
-        String name = String.format(Locale.ROOT, "%s%06d", population.prefix(), made.incrementAndGet());
+    private static StoredObject absent(ObjectPool pool, AtomicLong made, int bytes) {
+        String name = String.format(Locale.ROOT, "%s%06d", pool.prefix(), made.incrementAndGet());
         return StoredObject.absent(name, bytes);
     }
 
-    private boolean get(MemberClient api, ObjectPool population) {
-        StoredObject object = population.take();
+    private boolean get(MemberClient api, ObjectPool pool) {
+        StoredObject object = pool.take();
         if (object != null) {
-            objects.get(api, population, object);
+            objects.get(api, pool, object);
         }
         return object != null;
     }

@@ -20,68 +20,68 @@ final class ObjectRequests {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final AbortSignal alarm;
-    private final WatchChecker chronicle;
+    private final WatchChecker watchChecker;
     private final AtomicLong writes = new AtomicLong();
 
-    ObjectRequests(AbortSignal alarm, WatchChecker chronicle) {
+    ObjectRequests(AbortSignal alarm, WatchChecker watchChecker) {
         this.alarm = alarm;
-        this.chronicle = chronicle;
+        this.watchChecker = watchChecker;
     }
 
     /**
      * Creates or updates an object, and then releases it to the pool {@code population}. {@code object} must be new or
      * have been taken from that pool.
      */
-    void put(MemberClient api, ObjectPool population, StoredObject object) {
+    void put(MemberClient api, ObjectPool pool, StoredObject object) {
         long number = writes.incrementAndGet();
         ByteString value = object.value(number);
         StoredObject after = object.afterUnknownOutcome(number);
         try {
             long revision = write(api, object, ApiServerRequests.put(object.key(), object.modRevision(), value, 0));
-            chronicle.acknowledged(revision, object.key(), value);
+            watchChecker.acknowledged(revision, object.key(), value);
             after = object.written(revision, number);
         } finally {
-            population.release(after);
+            pool.release(after);
         }
     }
 
-    void delete(MemberClient api, ObjectPool population, StoredObject object) {
+    void delete(MemberClient api, ObjectPool pool, StoredObject object) {
         boolean done = false;
         try {
             long revision = write(api, object, ApiServerRequests.delete(object.key(), object.modRevision()));
-            chronicle.acknowledged(revision, object.key(), ByteString.EMPTY);
+            watchChecker.acknowledged(revision, object.key(), ByteString.EMPTY);
             done = true;
         } finally {
             if (!done) {
-                population.release(object.afterUnknownOutcome(StoredObject.DELETION));
+                pool.release(object.afterUnknownOutcome(StoredObject.DELETION));
             }
         }
     }
 
     private long write(MemberClient api, StoredObject object, TxnRequest request) {
-        TxnResponse answer = api.kv().txn(request);
-        if (!answer.getSucceeded()) {
+        TxnResponse response = api.kv().txn(request);
+        if (!response.getSucceeded()) {
             alarm.raise(api.name() + " rejected the compare-and-swap of " + object.key()
                     + ", which was last written at revision " + object.modRevision() + "; it returned "
-                    + found(answer.getResponses(0).getResponseRange()));
+                    + found(response.getResponses(0).getResponseRange()));
         }
-        return answer.getHeader().getRevision();
+        return response.getHeader().getRevision();
     }
 
-    void get(MemberClient api, ObjectPool population, StoredObject object) {
+    void get(MemberClient api, ObjectPool pool, StoredObject object) {
         StoredObject after = object;
         boolean there = true;
         try {
-            RangeResponse answer = api.kv().range(ApiServerRequests.get(object.key()));
-            there = answer.getKvsCount() > 0;
-            boolean right = there ? object.confirmedBy(answer.getKvs(0)).isPresent() : object.mayBeAbsent();
+            RangeResponse response = api.kv().range(ApiServerRequests.get(object.key()));
+            there = response.getKvsCount() > 0;
+            boolean right = there ? object.confirmedBy(response.getKvs(0)).isPresent() : object.mayBeAbsent();
             if (!right) {
-                alarm.raise(api.name() + " returned " + found(answer) + " for a key whose expected state is " + object);
+                alarm.raise(api.name() + " returned " + found(response) + " for a key whose expected state is " + object);
             }
-            after = there ? object.confirmedBy(answer.getKvs(0)).orElse(object) : object;
+            after = there ? object.confirmedBy(response.getKvs(0)).orElse(object) : object;
         } finally {
             if (there) {
-                population.release(after);
+                pool.release(after);
             }
         }
     }
@@ -90,15 +90,15 @@ final class ObjectRequests {
      * Lists all objects in pages at one revision, and checks that those not written in the meantime have their known
      * revisions. Returns the number of pages.
      */
-    int list(MemberClient api, ObjectPool population) {
-        Map<String, Long> before = population.known();
+    int list(MemberClient api, ObjectPool pool) {
+        Map<String, Long> before = pool.known();
         Map<String, Long> listed = new HashMap<>();
-        ByteString from = ApiServerRequests.key(population.prefix());
+        ByteString from = ApiServerRequests.key(pool.prefix());
         long revision = 0;
         int pages = 0;
         boolean more = true;
         while (more) {
-            RangeResponse page = api.kv().range(ApiServerRequests.page(from, population.prefix(), revision, PAGE));
+            RangeResponse page = api.kv().range(ApiServerRequests.page(from, pool.prefix(), revision, PAGE));
             List<KeyValue> kvs = page.getKvsList();
             kvs.forEach(kv -> listed.put(kv.getKey().toStringUtf8(), kv.getModRevision()));
             revision = revision == 0 ? page.getHeader().getRevision() : revision;
@@ -106,7 +106,7 @@ final class ObjectRequests {
             more = page.getMore();
             from = more ? kvs.get(kvs.size() - 1).getKey().concat(ZERO) : from;
         }
-        Map<String, Long> after = population.known();
+        Map<String, Long> after = pool.known();
         before.forEach((key, modRevision) -> {
             if (modRevision.equals(after.get(key)) && !modRevision.equals(listed.get(key))) {
                 alarm.raise(api.name() + " listed " + key + " with mod revision " + listed.get(key) + " instead of "

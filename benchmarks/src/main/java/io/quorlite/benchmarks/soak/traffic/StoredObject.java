@@ -44,9 +44,9 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
             return found.getValue().equals(value(write)) ? Optional.of(written(modRevision, write)) : Optional.empty();
         }
         return doubts.stream()
-                .filter(doubt ->
-                        found.getModRevision() > modRevision && found.getValue().equals(value(doubt)))
-                .map(doubt -> written(found.getModRevision(), doubt))
+                .filter(unknownWrite ->
+                        found.getModRevision() > modRevision && found.getValue().equals(value(unknownWrite)))
+                .map(unknownWrite -> written(found.getModRevision(), unknownWrite))
                 .findFirst();
     }
 

@@ -28,8 +28,8 @@ public final class Traffic implements AutoCloseable {
     private static final long SILENCE_SECONDS_MAX = 120;
 
     private final AbortSignal alarm;
-    private final List<MemberClient> apis;
-    private final WatchChecker chronicle;
+    private final List<MemberClient> clients;
+    private final WatchChecker watchChecker;
     private final Expiries expiries;
     private final Mix mix;
     private final List<SoakWatch> watches = new ArrayList<>();
@@ -49,36 +49,36 @@ public final class Traffic implements AutoCloseable {
     /**
      * Opens the watches and leases.
      *
-     * @param apis the members' clients, which are closed with this object
+     * @param clients the members' clients, which are closed with this object
      * @param eventSeconds the TTL of Kubernetes events
      * @param compactionSeconds the interval between compactions
      */
-    public Traffic(List<MemberClient> apis, AbortSignal alarm, long eventSeconds, long compactionSeconds) {
-        this.apis = List.copyOf(apis);
+    public Traffic(List<MemberClient> clients, AbortSignal alarm, long eventSeconds, long compactionSeconds) {
+        this.clients = List.copyOf(clients);
         this.alarm = alarm;
-        for (int i = 0; i < apis.size(); i++) {
+        for (int i = 0; i < clients.size(); i++) {
             workers.add(new ThreadPoolExecutor(
                     WORKERS, WORKERS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), new Skip()));
         }
         long revision =
-                apis.get(0).kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
+                clients.get(0).kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
         this.expiries = new Expiries(alarm, eventSeconds);
-        this.chronicle = new WatchChecker(alarm, revision, expiries);
-        this.mix = new Mix(alarm, chronicle, expiries);
-        for (MemberClient api : apis) {
+        this.watchChecker = new WatchChecker(alarm, revision, expiries);
+        this.mix = new Mix(alarm, watchChecker, expiries);
+        for (MemberClient api : clients) {
             for (String prefix : Mix.WATCHED) {
                 String name = api.name() + "'s watch on " + (prefix.isEmpty() ? "all keys" : prefix);
-                watches.add(new SoakWatch(api, chronicle.reader(name, prefix), alarm));
+                watches.add(new SoakWatch(api, watchChecker.reader(name, prefix), alarm));
             }
         }
         watches.forEach(SoakWatch::poll);
-        for (int i = 0; i < apis.size(); i++) {
-            leases.add(new KeepAliveLease(apis, i, chronicle, alarm));
+        for (int i = 0; i < clients.size(); i++) {
+            leases.add(new KeepAliveLease(clients, i, watchChecker, alarm));
         }
         timer.scheduleWithFixedDelay(this::periodicCheck, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
-        ApiServerCompactor compactions = new ApiServerCompactor(apis, chronicle);
+        ApiServerCompactor compactions = new ApiServerCompactor(clients, watchChecker);
         timer.scheduleWithFixedDelay(
-                () -> send(apis.get(0), compactions::next), compactionSeconds, compactionSeconds, TimeUnit.SECONDS);
+                () -> send(clients.get(0), compactions::next), compactionSeconds, compactionSeconds, TimeUnit.SECONDS);
     }
 
     /** Starts sending requests at the given rate. */
@@ -91,7 +91,7 @@ public final class Traffic implements AutoCloseable {
                     long next = number.getAndIncrement();
                     long due = start + next * period;
                     int member = member(next);
-                    MemberClient api = apis.get(member);
+                    MemberClient api = clients.get(member);
                     workers.get(member).execute(() -> send(api, () -> mix.request(api, next, due)));
                 },
                 0,
@@ -101,10 +101,10 @@ public final class Traffic implements AutoCloseable {
 
     /** Picks a random member, skipping members that are currently unavailable. */
     private int member(long number) {
-        int first = new SplittableRandom(~number).nextInt(apis.size());
-        for (int i = 0; i < apis.size(); i++) {
-            int member = (first + i) % apis.size();
-            if (!apis.get(member).isUnavailable()) {
+        int first = new SplittableRandom(~number).nextInt(clients.size());
+        for (int i = 0; i < clients.size(); i++) {
+            int member = (first + i) % clients.size();
+            if (!clients.get(member).isUnavailable()) {
                 return member;
             }
         }
@@ -155,10 +155,10 @@ public final class Traffic implements AutoCloseable {
         }
         long newest = newestRevision();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
-        while (!alarm.isRaised() && !chronicle.laggingWatch(newest).isEmpty()) {
+        while (!alarm.isRaised() && !watchChecker.laggingWatch(newest).isEmpty()) {
             if (System.nanoTime() > deadline) {
                 alarm.raise("a watch did not catch up to the latest revision " + newest + ": "
-                        + chronicle.laggingWatch(newest));
+                        + watchChecker.laggingWatch(newest));
             }
             watches.forEach(SoakWatch::poll);
             TimeUnit.MILLISECONDS.sleep(200);
@@ -166,7 +166,7 @@ public final class Traffic implements AutoCloseable {
     }
 
     private long newestRevision() {
-        for (MemberClient api : apis) {
+        for (MemberClient api : clients) {
             try {
                 return api.kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
             } catch (StatusRuntimeException e) {
@@ -188,7 +188,7 @@ public final class Traffic implements AutoCloseable {
 
     /** Returns the number of distinct changes that watches have reported. */
     public long changes() {
-        return chronicle.changes();
+        return watchChecker.changes();
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class Traffic implements AutoCloseable {
         timer.shutdownNow();
         workers.forEach(ThreadPoolExecutor::shutdownNow);
         watches.forEach(SoakWatch::close);
-        apis.forEach(MemberClient::close);
+        clients.forEach(MemberClient::close);
     }
 
     /** Drops and counts a request if the queue is full, so that requests do not pile up during an outage. */

@@ -59,9 +59,9 @@ final class WatchChecker {
         }
     }
 
-    private void compare(WatchedChange acknowledged, WatchedChange told) {
-        if (!acknowledged.equals(told)) {
-            alarm.raise(acknowledged + " was acknowledged, but the watches reported " + told);
+    private void compare(WatchedChange acknowledged, WatchedChange reported) {
+        if (!acknowledged.equals(reported)) {
+            alarm.raise(acknowledged + " was acknowledged, but the watches reported " + reported);
         }
     }
 

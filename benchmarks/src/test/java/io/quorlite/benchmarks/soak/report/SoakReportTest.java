@@ -56,7 +56,7 @@ class SoakReportTest {
         SoakVerdict verdict = new SoakVerdict("n1 has nothing", List.of());
 
         assertThat(verdict.passed()).isFalse();
-        assertThat(verdict.word()).isEqualTo("FAILED, wrong response or error: n1 has nothing");
+        assertThat(verdict.summary()).isEqualTo("FAILED, wrong response or error: n1 has nothing");
     }
 
     @Test

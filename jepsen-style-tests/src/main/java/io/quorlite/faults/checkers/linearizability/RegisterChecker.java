@@ -44,16 +44,16 @@ public final class RegisterChecker implements Checker {
 
     @Override
     public Verdict check(History history) {
-        Findings unclear = new Findings(name());
+        Findings inconclusive = new Findings(name());
         List<Call<RegisterModel.Input, Output>> calls = new ArrayList<>();
         history.operations().stream()
                 .filter(operation -> !operation.isFail())
-                .forEach(operation -> add(operation, calls, unclear));
+                .forEach(operation -> add(operation, calls, inconclusive));
         Verdict verdict = checker.check(new RegisterModel(), calls);
-        return verdict.isValid() ? unclear.verdict(verdict.summary()) : verdict;
+        return verdict.isValid() ? inconclusive.verdict(verdict.summary()) : verdict;
     }
 
-    private void add(Operation operation, List<Call<RegisterModel.Input, Output>> calls, Findings unclear) {
+    private void add(Operation operation, List<Call<RegisterModel.Input, Output>> calls, Findings inconclusive) {
         RecordedRequest request =
                 operation.request() instanceof WorkloadRequest.InSql sql ? sql.request() : operation.request();
         if (request instanceof StoreRequest.Put put && keys.contains(put.key())) {
@@ -61,7 +61,7 @@ public final class RegisterChecker implements Checker {
                 calls.add(call(
                         operation, put.key(), new RegisterModel.Write(Optional.of(put.value())), Output.done(true)));
             } else {
-                unclear.undecided("cannot check a register that is attached to a lease: " + operation);
+                inconclusive.undecided("cannot check a register that is attached to a lease: " + operation);
             }
         } else if (request instanceof StoreRequest.DeleteRange delete
                 && delete.range().isSingle()) {
@@ -76,14 +76,14 @@ public final class RegisterChecker implements Checker {
         } else if (request instanceof StoreRequest.Txn txn && mayWriteRegister(txn)) {
             RegisterModel.@Nullable Cas cas = asCas(txn);
             if (cas != null && keys.contains(txn.compares().get(0).range().key())) {
-                boolean done = operation.response() instanceof Response.TxnResult answer && answer.succeeded();
+                boolean done = operation.response() instanceof Response.TxnResult result && result.succeeded();
                 calls.add(call(operation, txn.compares().get(0).range().key(), cas, Output.done(done)));
             } else if (cas == null) {
-                unclear.undecided(
+                inconclusive.undecided(
                         "cannot check a transaction that is not a compare-and-set of one register: " + operation);
             }
         } else if (request instanceof StoreRequest.DeleteRange) {
-            unclear.undecided("cannot check a delete of a key range: " + operation);
+            inconclusive.undecided("cannot check a delete of a key range: " + operation);
         }
     }
 
@@ -105,8 +105,8 @@ public final class RegisterChecker implements Checker {
     }
 
     private static Output found(Operation operation) {
-        Response.RangeResult answer = (Response.RangeResult) operation.answer();
-        return new Output(answer.kvs().stream().map(kv -> kv.value()).findFirst(), true);
+        Response.RangeResult result = (Response.RangeResult) operation.answer();
+        return new Output(result.kvs().stream().map(kv -> kv.value()).findFirst(), true);
     }
 
     /** Returns the transaction as a compare-and-set of one key, or null if it has another form. */

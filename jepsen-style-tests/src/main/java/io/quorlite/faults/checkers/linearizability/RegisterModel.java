@@ -49,11 +49,11 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
         } else if (input instanceof Write write) {
             return write.value();
         } else if (input instanceof Cas cas) {
-            boolean does = cas.expected().equals(state);
-            if (output != null && output.done() != does) {
+            boolean matches = cas.expected().equals(state);
+            if (output != null && output.done() != matches) {
                 return null;
             }
-            return does ? cas.value() : state;
+            return matches ? cas.value() : state;
         }
         throw new AssertionError(input);
     }
@@ -64,26 +64,26 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
      */
     @Override
     public List<Call<Input, Output>> simplified(List<Call<Input, Output>> calls) {
-        Set<Optional<String>> looked = new HashSet<>();
+        Set<Optional<String>> observed = new HashSet<>();
         for (Call<Input, Output> call : calls) {
             Output output = call.output();
             if (call.input() instanceof Cas cas) {
-                looked.add(cas.expected());
+                observed.add(cas.expected());
             } else if (call.input() instanceof Read && output != null) {
-                looked.add(output.found());
+                observed.add(output.found());
             }
         }
         return calls.stream()
                 .filter(call -> !call.isUnknown() || !(call.input() instanceof Read))
-                .map(call -> call.isUnknown() ? simplified(call, looked) : call)
+                .map(call -> call.isUnknown() ? simplified(call, observed) : call)
                 .toList();
     }
 
-    private static Call<Input, Output> simplified(Call<Input, Output> call, Set<Optional<String>> looked) {
+    private static Call<Input, Output> simplified(Call<Input, Output> call, Set<Optional<String>> observed) {
         Input input = call.input();
-        if (input instanceof Write write && !looked.contains(write.value())) {
+        if (input instanceof Write write && !observed.contains(write.value())) {
             input = new Write(UNSEEN);
-        } else if (input instanceof Cas cas && !looked.contains(cas.value())) {
+        } else if (input instanceof Cas cas && !observed.contains(cas.value())) {
             input = new Cas(cas.expected(), UNSEEN);
         }
         return new Call<>(call.key(), input, null, call.begin(), call.end());

@@ -77,9 +77,9 @@ final class Search<S, I, O> {
                 // Every completed call that may come next has been tried without success.
                 int tried = nextUnknownToTry(nextUnknown, candidate);
                 if (tried >= 0) {
-                    boolean went = takeUnknown(tried);
-                    candidate = went ? head.next : candidate;
-                    nextUnknown = went ? 0 : tried + 1;
+                    boolean advanced = takeUnknown(tried);
+                    candidate = advanced ? head.next : candidate;
+                    nextUnknown = advanced ? 0 : tried + 1;
                 } else if (taken.isEmpty()) {
                     return Result.IMPOSSIBLE;
                 } else {

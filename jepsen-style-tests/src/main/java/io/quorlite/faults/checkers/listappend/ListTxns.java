@@ -49,7 +49,7 @@ final class ListTxns {
     ListTxns(History history) {
         for (Operation operation : history.operations()) {
             if (operation.request() instanceof WorkloadRequest.ListTxn request) {
-                List<ListStep> steps = operation.isOk() ? answered(operation) : request.steps();
+                List<ListStep> steps = operation.isOk() ? resultSteps(operation) : request.steps();
                 add(new Txn(all.size(), operation, steps));
             }
         }
@@ -90,7 +90,7 @@ final class ListTxns {
         }
     }
 
-    private static List<ListStep> answered(Operation operation) {
+    private static List<ListStep> resultSteps(Operation operation) {
         return ((Response.ListTxnResult) operation.answer()).steps();
     }
 }

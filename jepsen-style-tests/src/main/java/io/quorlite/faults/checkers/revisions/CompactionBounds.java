@@ -20,7 +20,7 @@ final class CompactionBounds {
     }
 
     /** Returns the highest revision whose compaction was acknowledged before history position {@code line}, or 0. */
-    long surelyBefore(int line) {
+    long lowerBound(int line) {
         return compactions.stream()
                 .filter(operation -> operation.isOk() && operation.returnIndex() < line)
                 .mapToLong(CompactionBounds::revision)
@@ -31,7 +31,7 @@ final class CompactionBounds {
     /**
      * Returns the highest revision whose compaction may have taken effect before history position {@code line}, or 0.
      */
-    long possiblyBy(int line) {
+    long upperBound(int line) {
         return compactions.stream()
                 .filter(operation -> operation.callIndex() < line)
                 .mapToLong(CompactionBounds::revision)
@@ -46,7 +46,7 @@ final class CompactionBounds {
     boolean mayReject(Operation operation, long revision, long seenBefore) {
         boolean compacting = operation.request() instanceof StoreRequest.Compact;
         if (operation.failedWith(Failure.Kind.COMPACTED)) {
-            long highest = possiblyBy(operation.returnIndex());
+            long highest = upperBound(operation.returnIndex());
             return compacting ? revision <= highest : revision < highest;
         } else if (operation.failedWith(Failure.Kind.FUTURE_REVISION)) {
             return revision > seenBefore || !Requests.isLinearizable((StoreRequest) operation.request());

@@ -38,55 +38,55 @@ public final class LeaseBoundsChecker implements Checker {
     public Verdict check(History history) {
         Findings findings = new Findings(name());
         Replay replay = new Replay(history, new Findings("revisions")); // RevisionReplayChecker reports these findings
-        SortedMap<Long, LeaseHistory> lives = LeaseHistory.in(history);
-        checkEnds(history, replay, lives, findings);
+        SortedMap<Long, LeaseHistory> leases = LeaseHistory.in(history);
+        checkExpiries(history, replay, leases, findings);
         LeaseDeadline deadline = new LeaseDeadline(history, boundNanos);
-        for (LeaseHistory life : lives.values()) {
-            long dueNanos = deadline.dueNanos(life);
-            checkSightings(life, dueNanos, findings);
-            checkKeysGone(history, replay, life, dueNanos, findings);
+        for (LeaseHistory leaseHistory : leases.values()) {
+            long dueNanos = deadline.dueNanos(leaseHistory);
+            checkObservations(leaseHistory, dueNanos, findings);
+            checkKeysGone(history, replay, leaseHistory, dueNanos, findings);
         }
         if (endsExpected && replay.leaseEnds().isEmpty()) {
             findings.undecided("no lease with attached keys expired or was revoked during the run");
         }
-        return findings.verdict(lives.size() + " leases, of which "
+        return findings.verdict(leases.size() + " leases, of which "
                 + replay.leaseEnds().size() + " expired or were revoked with attached keys");
     }
 
-    private static void checkEnds(
-            History history, Replay replay, SortedMap<Long, LeaseHistory> lives, Findings findings) {
+    private static void checkExpiries(
+            History history, Replay replay, SortedMap<Long, LeaseHistory> leases, Findings findings) {
         replay.leaseEnds().forEach((revision, lease) -> {
-            LeaseHistory life = lives.get(lease);
-            int shownAt = replay.log().shownAt(revision);
+            LeaseHistory leaseHistory = leases.get(lease);
+            int shownAt = replay.log().firstReportedAt(revision);
             String end = "the keys of lease " + lease + " were deleted at revision " + revision;
-            if (life == null) {
+            if (leaseHistory == null) {
                 findings.add(end + ", but the lease was never granted");
                 return;
             }
             long nanos = history.lines().get(shownAt).nanos();
-            if (!life.mayBeRevokedBefore(shownAt) && nanos < life.livesUntilNanos(shownAt)) {
-                findings.add(end + ", " + millis(life.livesUntilNanos(shownAt) - nanos)
+            if (!leaseHistory.mayBeRevokedBefore(shownAt) && nanos < leaseHistory.earliestExpiryNanos(shownAt)) {
+                findings.add(end + ", " + millis(leaseHistory.earliestExpiryNanos(shownAt) - nanos)
                         + " before the lease could expire (line " + (shownAt + 1) + ")");
             }
-            life.renewals().stream()
+            leaseHistory.renewals().stream()
                     .filter(operation -> operation.isOk() && operation.callIndex() > shownAt)
                     .findFirst()
                     .ifPresent(operation -> findings.add(end + ", but the lease was renewed afterwards: " + operation));
         });
     }
 
-    private static void checkSightings(LeaseHistory life, long dueNanos, Findings findings) {
-        for (Operation sighting : life.observations()) {
-            boolean alive = LeaseHistory.seconds(sighting) > 0;
-            if (alive && sighting.callNanos() > dueNanos) {
-                findings.add("lease " + life.id() + " still exists " + millis(sighting.callNanos() - dueNanos)
-                        + " after it should have expired: " + sighting);
+    private static void checkObservations(LeaseHistory leaseHistory, long dueNanos, Findings findings) {
+        for (Operation observation : leaseHistory.observations()) {
+            boolean alive = LeaseHistory.seconds(observation) > 0;
+            if (alive && observation.callNanos() > dueNanos) {
+                findings.add("lease " + leaseHistory.id() + " still exists " + millis(observation.callNanos() - dueNanos)
+                        + " after it should have expired: " + observation);
             } else if (!alive
-                    && !life.mayBeRevokedBefore(sighting.returnIndex())
-                    && sighting.returnNanos() < life.livesUntilNanos(sighting.callIndex())) {
-                findings.add("lease " + life.id() + " expired "
-                        + millis(life.livesUntilNanos(sighting.callIndex()) - sighting.returnNanos()) + " too early: "
-                        + sighting);
+                    && !leaseHistory.mayBeRevokedBefore(observation.returnIndex())
+                    && observation.returnNanos() < leaseHistory.earliestExpiryNanos(observation.callIndex())) {
+                findings.add("lease " + leaseHistory.id() + " expired "
+                        + millis(leaseHistory.earliestExpiryNanos(observation.callIndex()) - observation.returnNanos()) + " too early: "
+                        + observation);
             }
         }
     }
@@ -96,7 +96,7 @@ public final class LeaseBoundsChecker implements Checker {
      * had to be expired.
      */
     private static void checkKeysGone(
-            History history, Replay replay, LeaseHistory life, long dueNanos, Findings findings) {
+            History history, Replay replay, LeaseHistory leaseHistory, long dueNanos, Findings findings) {
         if (dueNanos >= history.endNanos()) {
             return; // the deadline is after the end of the run
         }
@@ -106,9 +106,9 @@ public final class LeaseBoundsChecker implements Checker {
         if (revision < RevisionLog.FIRST) {
             return;
         }
-        List<String> left = LeaseKeys.attached(replay.log().state(revision), life.id());
+        List<String> left = LeaseKeys.attached(replay.log().state(revision), leaseHistory.id());
         if (!left.isEmpty()) {
-            findings.add("lease " + life.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left
+            findings.add("lease " + leaseHistory.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left
                     + " still exist at revision " + revision);
         }
     }

@@ -64,16 +64,16 @@ final class LeaseDeadline {
      * Returns the time by which the lease and its keys must be gone, or {@code Long.MAX_VALUE} if there is no such
      * bound.
      */
-    long dueNanos(LeaseHistory life) {
+    long dueNanos(LeaseHistory lease) {
         List<Extension> extensions = new ArrayList<>(disturbances);
-        for (Operation renewal : life.renewals()) {
+        for (Operation renewal : lease.renewals()) {
             extensions.add(new Extension(renewal.callNanos(), renewal.returnNanos()));
         }
         extensions.sort(Comparator.comparingLong(Extension::fromNanos));
-        long due = life.renewals().isEmpty() ? 0 : life.renewals().get(0).callNanos();
+        long due = lease.renewals().isEmpty() ? 0 : lease.renewals().get(0).callNanos();
         for (Extension extension : extensions) {
             if (extension.fromNanos() <= due) {
-                due = Math.max(due, plus(extension.toNanos(), life.ttlNanos() + boundNanos));
+                due = Math.max(due, plus(extension.toNanos(), lease.ttlNanos() + boundNanos));
             }
         }
         return due;

@@ -29,23 +29,23 @@ final class LeaseHistory {
         SortedMap<Long, LeaseHistory> lives = new TreeMap<>();
         history.storeOperations().filter(operation -> !operation.isFail()).forEach(operation -> {
             if (operation.request() instanceof StoreRequest.LeaseGrant grant) {
-                LeaseHistory life = lives.computeIfAbsent(grantedId(operation, grant), LeaseHistory::new);
-                life.ttlNanos = Math.max(grant.ttlSeconds(), seconds(operation)) * NANOS_PER_SECOND;
-                life.renewals.add(operation);
+                LeaseHistory leaseHistory = lives.computeIfAbsent(grantedId(operation, grant), LeaseHistory::new);
+                leaseHistory.ttlNanos = Math.max(grant.ttlSeconds(), seconds(operation)) * NANOS_PER_SECOND;
+                leaseHistory.renewals.add(operation);
             } else if (operation.request() instanceof StoreRequest.LeaseKeepAlive keepAlive) {
-                LeaseHistory life = lives.get(keepAlive.id());
-                if (life != null) {
-                    (operation.isOk() && seconds(operation) <= 0 ? life.observations : life.renewals).add(operation);
+                LeaseHistory leaseHistory = lives.get(keepAlive.id());
+                if (leaseHistory != null) {
+                    (operation.isOk() && seconds(operation) <= 0 ? leaseHistory.observations : leaseHistory.renewals).add(operation);
                 }
-            } else if (operation.request() instanceof StoreRequest.LeaseTimeToLive question && operation.isOk()) {
-                LeaseHistory life = lives.get(question.id());
-                if (life != null) {
-                    life.observations.add(operation);
+            } else if (operation.request() instanceof StoreRequest.LeaseTimeToLive query && operation.isOk()) {
+                LeaseHistory leaseHistory = lives.get(query.id());
+                if (leaseHistory != null) {
+                    leaseHistory.observations.add(operation);
                 }
             } else if (operation.request() instanceof StoreRequest.LeaseRevoke revoke) {
-                LeaseHistory life = lives.get(revoke.id());
-                if (life != null) {
-                    life.revocations.add(operation);
+                LeaseHistory leaseHistory = lives.get(revoke.id());
+                if (leaseHistory != null) {
+                    leaseHistory.revocations.add(operation);
                 }
             }
         });
@@ -83,7 +83,7 @@ final class LeaseHistory {
      * Returns the earliest time at which the lease may expire: one TTL after the client sent the last grant or
      * acknowledged renewal before history position {@code line}. The store cannot have started the TTL earlier.
      */
-    long livesUntilNanos(int line) {
+    long earliestExpiryNanos(int line) {
         return renewals.stream()
                 .filter(operation -> operation.callIndex() < line)
                 .filter(operation -> operation.isOk() || operation.request() instanceof StoreRequest.LeaseGrant)

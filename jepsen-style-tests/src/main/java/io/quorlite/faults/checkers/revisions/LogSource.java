@@ -18,17 +18,17 @@ import java.util.TreeMap;
  * @param from the watch's first revision
  * @param to the last revision that the watch has reported completely
  */
-record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revisions) {
+record LogSource(Watch watch, long from, long to, NavigableMap<Long, ReportedRevision> revisions) {
     /**
      * A revision's events, without previous values.
      *
      * @param index the history line that reported the first event
      */
-    record Shown(int index, List<RecordedEvent> events) {
-        Shown plus(List<RecordedEvent> more) {
+    record ReportedRevision(int index, List<RecordedEvent> events) {
+        ReportedRevision plus(List<RecordedEvent> more) {
             List<RecordedEvent> all = new ArrayList<>(events);
             all.addAll(more);
-            return new Shown(index, all);
+            return new ReportedRevision(index, all);
         }
     }
 
@@ -40,7 +40,7 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revi
     }
 
     private static LogSource of(Watch watch) {
-        NavigableMap<Long, Shown> revisions = new TreeMap<>();
+        NavigableMap<Long, ReportedRevision> revisions = new TreeMap<>();
         long from = watch.spec().startRevision();
         long to = from - 1;
         boolean unfinished = false;
@@ -52,9 +52,9 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, Shown> revi
                 to = Math.max(to, message.heard().revision());
             }
             for (RecordedEvent event : message.events()) {
-                List<RecordedEvent> told = List.of(event.withoutPrevKv());
+                List<RecordedEvent> reported = List.of(event.withoutPrevKv());
                 revisions.merge(
-                        event.revision(), new Shown(message.index(), told), (known, one) -> known.plus(one.events()));
+                        event.revision(), new ReportedRevision(message.index(), reported), (known, one) -> known.plus(one.events()));
                 to = Math.max(to, event.revision());
             }
             unfinished = message.is(Kind.EVENTS) ? message.heard().fragment() : unfinished;

@@ -18,17 +18,17 @@ final class Replay {
     private final RevisionLog log;
     private final RevisionTimeline time;
     private final CompactionBounds compactions;
-    private final RevisionWriters owners;
+    private final RevisionWriters writers;
 
     Replay(History history, Findings findings) {
         this.findings = findings;
         this.log = RevisionLog.of(history, findings);
         this.time = new RevisionTimeline(history);
         this.compactions = new CompactionBounds(history);
-        this.owners = new RevisionWriters(log, time);
+        this.writers = new RevisionWriters(log, time);
         List<Operation> operations = history.storeOperations().toList();
         operations.forEach(this::check);
-        owners.assignRest(operations, findings);
+        writers.assignRest(operations, findings);
     }
 
     RevisionLog log() {
@@ -48,7 +48,7 @@ final class Replay {
      * lease's id.
      */
     NavigableMap<Long, Long> leaseEnds() {
-        return owners.leaseEnds();
+        return writers.leaseEnds();
     }
 
     private void check(Operation operation) {
@@ -62,10 +62,10 @@ final class Replay {
     }
 
     private void checkRejection(Operation operation, StoreRequest request) {
-        long named = request instanceof StoreRequest.Compact compact
+        long requestedRevision = request instanceof StoreRequest.Compact compact
                 ? compact.revision()
                 : request instanceof StoreRequest.Range range ? range.revision() : 0;
-        if (named > 0 && !compactions.mayReject(operation, named, time.floor(operation))) {
+        if (requestedRevision > 0 && !compactions.mayReject(operation, requestedRevision, time.floor(operation))) {
             findings.add("an available revision was rejected as compacted or in the future: " + operation);
         }
     }
@@ -85,7 +85,7 @@ final class Replay {
             findings.undecided("cannot check revision " + revision
                     + ", because the watches on all keys reported only up to revision " + log.knownTo() + ": "
                     + operation);
-        } else if (RequestModel.knows(request)) {
+        } else if (RequestModel.supports(request)) {
             checkNamedRevision(operation, request);
             checkEffect(operation, request, revision);
         } else if (request instanceof StoreRequest.LeaseRevoke revoke) {
@@ -97,19 +97,19 @@ final class Replay {
         } else if (request instanceof StoreRequest.Compact compact) {
             if (compact.revision() > revision) {
                 findings.add("a compaction beyond the latest revision succeeded: " + operation);
-            } else if (compact.revision() <= compactions.surelyBefore(operation.callIndex())) {
+            } else if (compact.revision() <= compactions.lowerBound(operation.callIndex())) {
                 findings.add("a compaction succeeded although its revision was already compacted: " + operation);
             }
         }
     }
 
     private void checkNamedRevision(Operation operation, StoreRequest request) {
-        long named = Requests.namedRevision(request);
-        if (named > operation.answer().revision()) {
+        long requestedRevision = Requests.requestedRevision(request);
+        if (requestedRevision > operation.answer().revision()) {
             findings.add("a read succeeded at a future revision: " + operation);
-        } else if (named > 0
+        } else if (requestedRevision > 0
                 && Requests.isLinearizable(request)
-                && named < compactions.surelyBefore(operation.callIndex())) {
+                && requestedRevision < compactions.lowerBound(operation.callIndex())) {
             findings.add("a read succeeded at a revision that had been compacted: " + operation);
         }
     }
@@ -119,11 +119,11 @@ final class Replay {
      * response header, or have read the key space at that revision.
      */
     private void checkEffect(Operation operation, StoreRequest request, long revision) {
-        long named = Requests.namedRevision(request);
-        if (named > revision) {
+        long requestedRevision = Requests.requestedRevision(request);
+        if (requestedRevision > revision) {
             return; // checkNamedRevision has already reported this
         }
-        if (revision > RevisionLog.FIRST && named < revision) {
+        if (revision > RevisionLog.FIRST && requestedRevision < revision) {
             RequestModel.Effect wrote = RequestModel.apply(request, revision - 1, log::state);
             if (!wrote.events().isEmpty() && wrote.response().equals(operation.answer())) {
                 checkWrite(operation, revision, wrote.events());
@@ -147,7 +147,7 @@ final class Replay {
                     + log.events(revision) + ": " + operation);
             return;
         }
-        Operation other = owners.claim(revision, operation);
+        Operation other = writers.claim(revision, operation);
         if (other != null) {
             findings.add("two acknowledged writes share revision " + revision + ": " + other + " and " + operation);
         }

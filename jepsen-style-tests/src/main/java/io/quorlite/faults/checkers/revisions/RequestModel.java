@@ -41,12 +41,12 @@ final class RequestModel {
      */
     static Effect apply(StoreRequest request, long revisionBefore, LongFunction<KeyTree> states) {
         RequestModel model = new RequestModel(revisionBefore, states);
-        Response response = model.answer(request, model.chosen(request));
+        Response response = model.execute(request, model.chosen(request));
         return new Effect(List.copyOf(model.events), withRevision(response, model.currentRevision()));
     }
 
     /** Returns whether the model supports the request: key-value requests, but not lease or maintenance requests. */
-    static boolean knows(StoreRequest request) {
+    static boolean supports(StoreRequest request) {
         return request instanceof StoreRequest.Put
                 || request instanceof StoreRequest.Range
                 || request instanceof StoreRequest.DeleteRange
@@ -93,7 +93,7 @@ final class RequestModel {
         return compare.relation().holds(sign);
     }
 
-    private Response answer(StoreRequest request, Choice choice) {
+    private Response execute(StoreRequest request, Choice choice) {
         if (request instanceof StoreRequest.Put put) {
             return put(put);
         } else if (request instanceof StoreRequest.Range range) {
@@ -103,7 +103,7 @@ final class RequestModel {
         } else if (request instanceof StoreRequest.Txn) {
             List<Response> parts = new ArrayList<>();
             for (int i = 0; i < choice.branch().size(); i++) {
-                parts.add(answer(choice.branch().get(i), choice.nested().get(i)));
+                parts.add(execute(choice.branch().get(i), choice.nested().get(i)));
             }
             return new Response.TxnResult(0, choice.succeeded(), parts);
         }

@@ -35,11 +35,11 @@ final class Requests {
     }
 
     /** Returns the highest explicit revision at which the request reads, or 0 if there is none. */
-    static long namedRevision(StoreRequest request) {
+    static long requestedRevision(StoreRequest request) {
         if (request instanceof StoreRequest.Range range) {
             return range.revision();
         } else if (request instanceof StoreRequest.Txn txn) {
-            return parts(txn).mapToLong(Requests::namedRevision).max().orElse(0);
+            return parts(txn).mapToLong(Requests::requestedRevision).max().orElse(0);
         }
         return 0;
     }

@@ -24,12 +24,12 @@ final class RevisionLog {
      * For each revision, the index of the history line at which a watch first reported it. Indexed by
      * {@code revision - FIRST}.
      */
-    private final List<Integer> shown;
+    private final List<Integer> firstReportedLines;
 
-    private RevisionLog(List<List<RecordedEvent>> events, List<KeyTree> states, List<Integer> shown) {
+    private RevisionLog(List<List<RecordedEvent>> events, List<KeyTree> states, List<Integer> firstReportedLines) {
         this.events = events;
         this.states = states;
-        this.shown = shown;
+        this.firstReportedLines = firstReportedLines;
     }
 
     /**
@@ -38,7 +38,7 @@ final class RevisionLog {
      */
     static RevisionLog of(History history, Findings findings) {
         List<LogSource> sources = LogSource.in(history);
-        NavigableMap<Long, LogSource.Shown> merged = merged(sources, findings);
+        NavigableMap<Long, LogSource.ReportedRevision> merged = merged(sources, findings);
         List<List<RecordedEvent>> events = new ArrayList<>(List.of(List.of()));
         List<KeyTree> states = new ArrayList<>(List.of(KeyTree.EMPTY));
         List<Integer> shown = new ArrayList<>(List.of(0));
@@ -49,7 +49,7 @@ final class RevisionLog {
                 .max()
                 .orElse(FIRST);
         for (long revision = FIRST + 1; revision <= known; revision++) {
-            LogSource.Shown at = merged.get(revision);
+            LogSource.ReportedRevision at = merged.get(revision);
             if (at == null) {
                 reportMissing(revision, sources, findings);
                 break; // later revisions cannot be replayed
@@ -80,21 +80,21 @@ final class RevisionLog {
     }
 
     /** Returns the history line at which a watch first received the revision's events. */
-    int shownAt(long revision) {
-        return shown.get(Math.toIntExact(revision - FIRST));
+    int firstReportedAt(long revision) {
+        return firstReportedLines.get(Math.toIntExact(revision - FIRST));
     }
 
-    private static NavigableMap<Long, LogSource.Shown> merged(List<LogSource> sources, Findings findings) {
-        NavigableMap<Long, LogSource.Shown> merged = new TreeMap<>();
+    private static NavigableMap<Long, LogSource.ReportedRevision> merged(List<LogSource> sources, Findings findings) {
+        NavigableMap<Long, LogSource.ReportedRevision> merged = new TreeMap<>();
         for (LogSource source : sources) {
-            source.revisions().forEach((revision, told) -> {
-                LogSource.Shown other = merged.get(revision);
-                if (other != null && !other.events().equals(told.events())) {
+            source.revisions().forEach((revision, reported) -> {
+                LogSource.ReportedRevision other = merged.get(revision);
+                if (other != null && !other.events().equals(reported.events())) {
                     findings.add("watches disagree on revision " + revision + ": " + source.watch() + " reported "
-                            + told.events() + ", but another watch reported " + other.events());
+                            + reported.events() + ", but another watch reported " + other.events());
                 }
-                if (other == null || told.index() < other.index()) {
-                    merged.put(revision, told);
+                if (other == null || reported.index() < other.index()) {
+                    merged.put(revision, reported);
                 }
             });
         }

@@ -65,7 +65,7 @@ final class RevisionWriters {
             if (lease != 0) {
                 maybeLeaseEnds.put(revision, lease);
             } else if (!assign(revision, unknown, new TreeSet<>())) {
-                findings.add(withoutOwner(revision, operations));
+                findings.add(describeMissingWriter(revision, operations));
             }
         }
         // Match these revisions last. A lease expiry can explain them, so they must not use up a call that another
@@ -93,7 +93,7 @@ final class RevisionWriters {
     private boolean couldHaveWritten(Operation operation, long revision) {
         return mayWrite(operation, revision)
                 && revision > time.floor(operation)
-                && operation.callIndex() < log.shownAt(revision)
+                && operation.callIndex() < log.firstReportedAt(revision)
                 && wouldWrite(operation, revision);
     }
 
@@ -109,7 +109,7 @@ final class RevisionWriters {
      */
     private boolean wouldWrite(Operation operation, long revision) {
         StoreRequest request = (StoreRequest) operation.request();
-        return Requests.namedRevision(request) < revision
+        return Requests.requestedRevision(request) < revision
                 && withoutPrevKvs(RequestModel.apply(request, revision - 1, log::state)
                                 .events())
                         .equals(log.events(revision));
@@ -130,27 +130,27 @@ final class RevisionWriters {
         return attached.equals(events.stream().map(RecordedEvent::key).sorted().toList()) ? first.lease() : 0;
     }
 
-    private String withoutOwner(long revision, List<Operation> operations) {
+    private String describeMissingWriter(long revision, List<Operation> operations) {
         String what = "revision " + revision + " " + log.events(revision);
-        List<Operation> alike = new ArrayList<>();
+        List<Operation> matching = new ArrayList<>();
         for (Operation operation : operations) {
             if (isKeyValueRequest(operation) && mayWrite(operation, revision) && wouldWrite(operation, revision)) {
-                alike.add(operation);
+                matching.add(operation);
             }
         }
-        for (Operation operation : alike) {
+        for (Operation operation : matching) {
             if (operation.isFail()) {
                 return what + " was written by a call that definitely failed (aborted read): " + operation;
             }
         }
-        return alike.isEmpty()
+        return matching.isEmpty()
                 ? what + " was not written by any call"
                 : what + " matches only calls that wrote another revision or began later (applied twice, or before"
-                        + " the request was sent), such as " + alike.get(0);
+                        + " the request was sent), such as " + matching.get(0);
     }
 
     private static boolean isKeyValueRequest(Operation operation) {
-        return operation.request() instanceof StoreRequest request && RequestModel.knows(request);
+        return operation.request() instanceof StoreRequest request && RequestModel.supports(request);
     }
 
     static List<RecordedEvent> withoutPrevKvs(List<RecordedEvent> events) {

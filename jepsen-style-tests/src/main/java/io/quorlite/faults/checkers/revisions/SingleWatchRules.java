@@ -58,7 +58,7 @@ final class SingleWatchRules {
     private void checkProtocol() {
         boolean created = false;
         boolean ended = false;
-        long told = first - 1;
+        long reported = first - 1;
         for (Watch.Message message : watch.messages()) {
             boolean refused = message.heard().isEnd() && !created;
             if (ended || (created == message.is(Kind.CREATED) && !refused)) {
@@ -74,7 +74,7 @@ final class SingleWatchRules {
             created |= message.is(Kind.CREATED);
             ended |= message.heard().isEnd();
             if (message.is(Kind.EVENTS)) {
-                told = Math.max(told, message.lastRevision());
+                reported = Math.max(reported, message.lastRevision());
                 if (message.heard().revision() < message.lastRevision()) {
                     reportViolation(
                             "protocol",
@@ -82,19 +82,19 @@ final class SingleWatchRules {
                                     + message.lastRevision());
                 }
             } else if (message.is(Kind.PROGRESS)) {
-                told = Math.max(told, message.heard().revision());
+                reported = Math.max(reported, message.heard().revision());
             } else if (message.is(Kind.COMPACTED)) {
-                checkCompacted(message, told);
+                checkCompacted(message, reported);
             }
         }
     }
 
-    private void checkCompacted(Watch.Message message, long told) {
+    private void checkCompacted(Watch.Message message, long reported) {
         long compacted = message.heard().compactRevision();
-        if (told + 1 >= compacted || compacted > compactions.possiblyBy(message.index())) {
+        if (reported + 1 >= compacted || compacted > compactions.upperBound(message.index())) {
             reportViolation(
                     "protocol",
-                    "the watch needs revision " + (told + 1)
+                    "the watch needs revision " + (reported + 1)
                             + " next, but was wrongly canceled because of a compaction at revision " + compacted);
         }
     }
@@ -156,14 +156,14 @@ final class SingleWatchRules {
                 }
                 event = message.lastRevision();
             } else if (message.is(Kind.PROGRESS)) {
-                long made = message.heard().revision();
-                if (made < progress || made < event) {
+                long notified = message.heard().revision();
+                if (notified < progress || notified < event) {
                     reportViolation(
                             "bookmarkable",
-                            "progress notification for revision " + made + " after one for revision " + progress
+                            "progress notification for revision " + notified + " after one for revision " + progress
                                     + " and an event at revision " + event);
                 }
-                progress = made;
+                progress = notified;
             }
         }
     }
@@ -187,26 +187,26 @@ final class SingleWatchRules {
             log.events(revision).stream().filter(watch.spec()::wants).forEach(wanted::add);
         }
         long until = last;
-        List<RecordedEvent> told = watch.events().stream()
+        List<RecordedEvent> reported = watch.events().stream()
                 .map(RecordedEvent::withoutPrevKv)
                 .filter(event -> event.revision() <= until)
                 .toList();
-        if (!told.isEmpty() && (wanted.isEmpty() || !told.get(0).equals(wanted.get(0)))) {
+        if (!reported.isEmpty() && (wanted.isEmpty() || !reported.get(0).equals(wanted.get(0)))) {
             reportViolation(
                     "resumable",
-                    "begins with " + told.get(0) + " instead of " + (wanted.isEmpty() ? "nothing" : wanted.get(0)));
+                    "begins with " + reported.get(0) + " instead of " + (wanted.isEmpty() ? "nothing" : wanted.get(0)));
         }
-        if (!told.equals(wanted)) {
-            reportViolation("reliable", firstDifference(wanted, told) + "; revisions " + first + " to " + last);
+        if (!reported.equals(wanted)) {
+            reportViolation("reliable", firstDifference(wanted, reported) + "; revisions " + first + " to " + last);
         }
     }
 
-    private static String firstDifference(List<RecordedEvent> wanted, List<RecordedEvent> told) {
+    private static String firstDifference(List<RecordedEvent> wanted, List<RecordedEvent> reported) {
         int at = 0;
-        while (at < wanted.size() && at < told.size() && wanted.get(at).equals(told.get(at))) {
+        while (at < wanted.size() && at < reported.size() && wanted.get(at).equals(reported.get(at))) {
             at++;
         }
-        return "event " + (at + 1) + " is " + (at < told.size() ? told.get(at) : "missing") + " instead of "
+        return "event " + (at + 1) + " is " + (at < reported.size() ? reported.get(at) : "missing") + " instead of "
                 + (at < wanted.size() ? wanted.get(at) : "nothing");
     }
 
@@ -224,11 +224,11 @@ final class SingleWatchRules {
     }
 
     private void checkPrevKv(RecordedEvent event, int line) {
-        RecordedKeyValue truly =
+        RecordedKeyValue expected =
                 watch.spec().prevKv() ? log.state(event.revision() - 1).get(event.key()) : null;
-        boolean mayBeGone = event.prevKv() == null && event.revision() <= compactions.possiblyBy(line);
-        if (!Objects.equals(event.prevKv(), truly) && !mayBeGone) {
-            reportViolation("prevKv", event + " should have the previous value " + truly);
+        boolean mayBeGone = event.prevKv() == null && event.revision() <= compactions.upperBound(line);
+        if (!Objects.equals(event.prevKv(), expected) && !mayBeGone) {
+            reportViolation("prevKv", event + " should have the previous value " + expected);
         }
     }
 

@@ -71,21 +71,21 @@ public final class LogScan {
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
             String thrown = ""; // the line above the stack frames, which names the exception
-            boolean silent = false; // the exception, including its causes, is expected or already reported
+            boolean suppressed = false; // the exception, including its causes, is expected or already reported
             int number = 0;
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 number++;
                 boolean frame = FRAME.matcher(line).matches();
                 if (!frame && !CAUSE.matcher(line).matches()) {
                     thrown = line;
-                    silent = isExpected(line);
+                    suppressed = isExpected(line);
                 }
-                if (!silent
+                if (!suppressed
                         && (FATAL.matcher(line).find()
                                 || OUR_FRAME.matcher(line).matches())) {
                     findings.add(folder.relativize(file) + " line " + number + ": " + thrown
                             + (frame ? " " + line.trim() : ""));
-                    silent = true;
+                    suppressed = true;
                 }
             }
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads past key events from the database for the {@code WatchHub}, which dispatches events to watches. Thread-safe.
  */
-final class HubHistory implements WatchHistory {
+final class StoreWatchHistory implements WatchHistory {
     private final StoreState state;
     private final Consumer<Throwable> fatal;
 
@@ -25,7 +25,7 @@ final class HubHistory implements WatchHistory {
      * @param fatal receives unexpected errors, such as an unreadable or corrupt database, but not a
      *     {@code DatastoreException}
      */
-    HubHistory(StoreState state, Consumer<Throwable> fatal) {
+    StoreWatchHistory(StoreState state, Consumer<Throwable> fatal) {
         this.state = state;
         this.fatal = fatal;
     }
@@ -69,8 +69,8 @@ final class HubHistory implements WatchHistory {
     private <T extends @Nullable Object> T guarded(Supplier<T> read) {
         try {
             return read.get();
-        } catch (DatastoreException refused) {
-            throw refused;
+        } catch (DatastoreException error) {
+            throw error;
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
             if (Integrity.isInconclusive(e)) {

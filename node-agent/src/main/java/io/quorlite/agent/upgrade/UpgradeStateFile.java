@@ -13,10 +13,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** The file in the data directory that stores the {@link UpgradeState} of the node's upgrade or rollback. */
-public final class ChangeFile {
+public final class UpgradeStateFile {
     private final Path directory;
 
-    public ChangeFile(DataFolder folder) {
+    public UpgradeStateFile(DataFolder folder) {
         this.directory = folder.upgrade();
     }
 
@@ -54,9 +54,9 @@ public final class ChangeFile {
                 : Optional.empty();
     }
 
-    void write(UpgradeState change) throws IOException {
+    void write(UpgradeState state) throws IOException {
         DurableFile.makePrivateDirectory(directory);
-        DurableFile.replace(file(), Json.write(change) + "\n", DurableFile.OWNER_ONLY);
+        DurableFile.replace(file(), Json.write(state) + "\n", DurableFile.OWNER_ONLY);
     }
 
     private Path file() {

@@ -5,14 +5,14 @@ import io.quorlite.faults.history.RecordedRange;
 import io.quorlite.faults.history.StoreRequest;
 
 /** Compacts the store during a run, to a revision several hundred below the latest. */
-public final class Compacting {
+public final class Compactor {
     private static final int KEPT_MIN = 300;
     private static final int KEPT_MAX = 900;
     private static final int PROBED_KEYS = 10;
 
     private final Worker worker;
 
-    public Compacting(Worker worker) {
+    public Compactor(Worker worker) {
         this.worker = worker;
     }
 
