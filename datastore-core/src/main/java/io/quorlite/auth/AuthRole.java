@@ -28,6 +28,8 @@ record AuthRole(String name, long created, List<Permission> permissions) {
         return new AuthRole(
                 name,
                 created,
-                permissions.stream().filter(one -> !one.isFor(key, rangeEnd)).toList());
+                permissions.stream()
+                        .filter(one -> !(one.key().equals(key) && one.rangeEnd().equals(rangeEnd)))
+                        .toList());
     }
 }

@@ -35,12 +35,4 @@ public record Permission(Access access, Bytes key, Bytes rangeEnd) {
     boolean writes() {
         return access != Access.READ;
     }
-
-    /**
-     * Returns whether this permission has exactly the given key and range end. A role has at most one permission for
-     * each such pair.
-     */
-    boolean isFor(Bytes otherKey, Bytes otherEnd) {
-        return key.equals(otherKey) && rangeEnd.equals(otherEnd);
-    }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A set of keys, stored as sorted ranges that neither overlap nor touch. Immutable. */
@@ -43,25 +44,19 @@ final class RangeSet {
         return candidate.contains(range.from()) && reaches(candidate, range);
     }
 
-    /** A sorted collection of keys that supports seeking, so that callers need not iterate over all keys. */
-    interface Keys {
-        /** Returns the first key at or after {@code key}, or null if there is none. */
-        @Nullable Bytes from(Bytes key);
-    }
-
     /**
      * Returns the first of {@code keys} that is not in this set, or null if the set contains them all. Seeks once at
      * the start and at most once per range.
      */
-    @Nullable Bytes firstOutside(Keys keys) {
-        Bytes next = keys.from(Bytes.EMPTY);
+    @Nullable Bytes firstOutside(Function<Bytes, @Nullable Bytes> keys) {
+        Bytes next = keys.apply(Bytes.EMPTY);
         while (next != null) {
             int at = last(next);
             if (at < 0 || !ranges.get(at).contains(next)) {
                 return next;
             }
             Bytes end = ranges.get(at).to();
-            next = end == null ? null : keys.from(end);
+            next = end == null ? null : keys.apply(end);
         }
         return null;
     }

@@ -5,6 +5,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +89,10 @@ public final class Rights {
     /**
      * Checks that the caller may write all of {@code keys}. Skips over each permitted key range instead of testing
      * every key, so many keys are cheap to check.
+     *
+     * @param keys returns the first key at or after its argument, or null if there is none
      */
-    void requireWriteOfAll(RangeSet.Keys keys) {
+    public void requireWriteOfAll(Function<Bytes, @Nullable Bytes> keys) {
         if (root) {
             return;
         }

@@ -25,7 +25,7 @@ public final class BackupChunkReader implements Closeable {
      * Opens a backup for reading.
      *
      * @param bytes the size of the backup without its checksum trailer, as {@link BackupFile#facts} reports it
-     * @param sha256 the expected hash of those bytes, as {@link BackupFile#verify} returns it
+     * @param sha256 the expected hash of those bytes, as {@link BackupFiles#verify} returns it
      */
     public BackupChunkReader(Path file, long bytes, String sha256, int chunkBytes) throws IOException {
         this.in = new BufferedInputStream(Files.newInputStream(file));

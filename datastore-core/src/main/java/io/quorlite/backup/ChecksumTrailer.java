@@ -29,7 +29,8 @@ final class ChecksumTrailer {
     static void append(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
-            ByteBuffer trailer = ByteBuffer.wrap(text(hex(channel, length, throttle)).getBytes(StandardCharsets.US_ASCII));
+            ByteBuffer trailer =
+                    ByteBuffer.wrap(text(hex(channel, length, throttle)).getBytes(StandardCharsets.US_ASCII));
             channel.position(length);
             while (trailer.hasRemaining()) {
                 channel.write(trailer);

@@ -46,16 +46,16 @@ public final class EncryptedBackup {
 
     static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle throttle, int iterations)
             throws IOException {
-        BackupFile.requireNew(file);
+        BackupFiles.requireNew(file);
         requireFreeSpace(backup, file);
         String salt = EncryptionHeader.newSalt();
         EncryptionHeader.Secret secret = EncryptionHeader.secret(passphrase.text(), salt, iterations);
         EncryptionHeader header =
-                new EncryptionHeader(BackupFile.read(backup), Files.size(backup), iterations, salt, secret.check());
+                new EncryptionHeader(BackupFiles.read(backup), Files.size(backup), iterations, salt, secret.check());
         ChunkCipher cipher = header.cipher(secret);
-        Path unfinished = BackupFile.temporaryPath(DataDirectory.checkedAbsolutePath(file));
+        Path unfinished = BackupFiles.temporaryPath(DataDirectory.checkedAbsolutePath(file));
         try {
-            BackupFile.createPrivate(unfinished);
+            BackupFiles.createPrivate(unfinished);
             try (InputStream in = Files.newInputStream(backup);
                     FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 OutputStream out = Channels.newOutputStream(channel);
@@ -105,11 +105,11 @@ public final class EncryptedBackup {
      * @throws DamagedBackupException if the file is corrupt or truncated
      */
     public static void decrypt(Path file, Path backup, Passphrase passphrase) throws IOException {
-        BackupFile.requireNew(backup);
+        BackupFiles.requireNew(backup);
         requireFreeSpace(file, backup);
         boolean whole = false;
         try {
-            BackupFile.createPrivate(backup);
+            BackupFiles.createPrivate(backup);
             try (OutputStream out = Files.newOutputStream(backup)) {
                 decrypt(file, out, header -> header.secret(passphrase), Throttle.none());
             }

@@ -109,7 +109,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
 
     byte[] bytes() {
         StringBuilder text = new StringBuilder(FIRST_LINE);
-        backup.describe()
+        BackupMetadata.toRows(backup)
                 .forEach((name, value) -> text.append(name)
                         .append(' ')
                         .append(value.replaceAll("\\p{Cntrl}", "?"))
@@ -155,7 +155,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
                         + iterations + " (must be 1 to " + ITERATIONS_MAX + ")");
             }
             return new EncryptionHeader(
-                    Backup.of(lines),
+                    BackupMetadata.parse(lines),
                     Long.parseLong(lines.getOrDefault("length", "")),
                     iterations,
                     lines.getOrDefault("salt", ""),

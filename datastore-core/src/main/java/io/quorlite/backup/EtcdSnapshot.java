@@ -135,7 +135,7 @@ public final class EtcdSnapshot {
                         hash,
                         ORIGIN,
                         Files.getLastModifiedTime(snapshot).toInstant().truncatedTo(ChronoUnit.SECONDS));
-                store.writeBackupMetadata(made[0].describe());
+                store.writeBackupMetadata(BackupMetadata.toRows(made[0]));
             }
             ChecksumTrailer.append(unfinished, Throttle.none());
         });
@@ -148,10 +148,10 @@ public final class EtcdSnapshot {
     }
 
     private static void make(Path file, Content content) throws IOException {
-        BackupFile.requireNew(file);
-        Path unfinished = BackupFile.temporaryPath(DataDirectory.checkedAbsolutePath(file));
+        BackupFiles.requireNew(file);
+        Path unfinished = BackupFiles.temporaryPath(DataDirectory.checkedAbsolutePath(file));
         try {
-            BackupFile.createPrivate(unfinished);
+            BackupFiles.createPrivate(unfinished);
             content.write(unfinished);
             DurableFile.rename(unfinished, file);
         } finally {

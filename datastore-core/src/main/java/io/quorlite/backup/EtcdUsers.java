@@ -129,7 +129,8 @@ final class EtcdUsers {
                 default -> {}
             }
         }
-        apply(AuthChange.addUser(name, noPassword ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
+        apply(AuthChange.addUser(
+                name, noPassword ? null : password.isEmpty() ? AuthChange.NO_PASSWORD_FITS : password));
         for (String role : roles) {
             apply(AuthChange.grantRole(name, role));
         }

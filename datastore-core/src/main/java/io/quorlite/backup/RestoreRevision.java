@@ -47,7 +47,7 @@ public record RestoreRevision(Instant now, long bump) {
             return bumped(backupRevision, seen + 1);
         }
         long byClock = byClock(backupRevision, created);
-        return byClock > seen ? byClock : BackupFile.firstRevision(backupRevision, seen);
+        return byClock > seen ? byClock : BackupFiles.firstRevision(backupRevision, seen);
     }
 
     /**
@@ -66,7 +66,7 @@ public record RestoreRevision(Instant now, long bump) {
      * revisions for the backup's age. The second is higher if the backup comes from a cluster that was itself restored.
      */
     private long byClock(long backupRevision, Instant created) {
-        long skipped = backupRevision + BackupFile.REVISIONS_SKIPPED;
+        long skipped = backupRevision + BackupFiles.REVISIONS_SKIPPED;
         long revision =
                 Math.max(revisionsSince(EPOCH), skipped + revisionsSince(created.isBefore(EPOCH) ? now : created));
         return revision > CLOCK_REVISION_MAX ? skipped : revision;

@@ -69,11 +69,13 @@ final class PageOutput implements Closeable {
     private void writeElementHeaders(int kind, List<TreeWriter.Element> elements) throws IOException {
         int position = elements.size() * BoltPage.ELEMENT_LENGTH;
         for (TreeWriter.Element element : elements) {
-            ByteBuffer elementHeader = ByteBuffer.allocate(BoltPage.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer elementHeader =
+                    ByteBuffer.allocate(BoltPage.ELEMENT_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
             if (kind == BoltPage.BRANCH) {
                 elementHeader.putInt(position).putInt(element.key().length).putLong(element.number());
             } else {
-                elementHeader.putInt((int) element.number())
+                elementHeader
+                        .putInt((int) element.number())
                         .putInt(position)
                         .putInt(element.key().length)
                         .putInt(element.value().length);

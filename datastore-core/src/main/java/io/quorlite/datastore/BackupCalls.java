@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.directory.DataDirectory;
@@ -91,8 +91,11 @@ final class BackupCalls {
         return write(file, copy -> {
             StorePosition position = snapshots.copyTo(copy, without).position();
             Throttle throttle = throttle();
-            return BackupFile.write(
-                    copy, file, describe(position, StoreFile.hash(copy, throttle).hash()), throttle);
+            return BackupFiles.write(
+                    copy,
+                    file,
+                    describe(position, StoreFile.hash(copy, throttle).hash()),
+                    throttle);
         });
     }
 
@@ -111,7 +114,7 @@ final class BackupCalls {
         }
         Path copy = directory.staging().resolve("backup-copy");
         try {
-            BackupFile.requireNew(file);
+            BackupFiles.requireNew(file);
             requireData();
             requireSpace(file);
             catchUp();

@@ -95,7 +95,8 @@ final class BackupDownloads {
         if (downloads.size() + beingCreated >= CONCURRENT_DOWNLOADS_MAX) {
             throw new DatastoreException(
                     Kind.OVERLOADED,
-                    "the limit of " + CONCURRENT_DOWNLOADS_MAX + " concurrent downloads is reached; retry after one has finished");
+                    "the limit of " + CONCURRENT_DOWNLOADS_MAX
+                            + " concurrent downloads is reached; retry after one has finished");
         }
         beingCreated++;
     }

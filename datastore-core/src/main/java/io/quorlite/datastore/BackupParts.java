@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
  * @param preRestoreData saves the data that an online restore replaced as a backup file
  * @param abandoned cleans up online restores whose backup upload has stalled
  */
-record BackupParts(BackupCalls calls, PreRestoreData preRestoreData, RestoreCalls restores, AbandonedRestore abandoned) {
+record BackupParts(
+        BackupCalls calls, PreRestoreData preRestoreData, RestoreCalls restores, AbandonedRestore abandoned) {
     static BackupParts of(
             DataDirectory directory,
             StoreState state,
@@ -29,7 +30,10 @@ record BackupParts(BackupCalls calls, PreRestoreData preRestoreData, RestoreCall
         BackupCalls calls =
                 new BackupCalls(directory, state, snapshots, health.disk(), reads, InstantSource.system(), nanoClock);
         RestorePreflight preflight = new RestorePreflight(
-                log.replication(), records, backup -> restoreBlocker(backup, state, snapshots, health), threads.timer());
+                log.replication(),
+                records,
+                backup -> restoreBlocker(backup, state, snapshots, health),
+                threads.timer());
         records.listen(preflight::changed);
         return new BackupParts(
                 calls,

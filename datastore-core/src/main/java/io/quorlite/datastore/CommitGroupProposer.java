@@ -58,7 +58,8 @@ final class CommitGroupProposer implements CommitGroupLog {
      */
     private void proposeAgain(CommitGroup group, long term) {
         var unused = proposer.proposeInTerm(group, term).whenComplete((outcome, failure) -> {
-            Kind failureKind = failure == null ? null : ExceptionMapper.of(failure).kind();
+            Kind failureKind =
+                    failure == null ? null : ExceptionMapper.of(failure).kind();
             if (failureKind != null && failureKind.isOutcomeUnknown()) {
                 proposeAgain(group, term);
             } else if (failureKind == Kind.OVERLOADED || failureKind == Kind.TIMEOUT) {

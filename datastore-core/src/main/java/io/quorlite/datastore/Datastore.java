@@ -3,7 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.auth.Caller;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
@@ -56,12 +56,24 @@ public final class Datastore implements AutoCloseable {
 
     private final MemberNode node;
     private final StoreClient hostClient;
-    private final EmbeddedNodes.Node forUrls;
+    private final Logins logins;
+    private final Databases databases;
+    private final MemberOrders memberOrders;
 
-    private Datastore(MemberNode node) {
+    Datastore(MemberNode node) {
         this.node = node;
         this.hostClient = new StoreClient(node, Caller.HOST);
-        this.forUrls = node.sql().databases().forUrls();
+        this.logins = new Logins(
+                node.state()::auth, node.records(), node.version(), node.log().proposer(), node.tokens());
+        this.databases = new Databases(node.sql());
+        this.memberOrders = new MemberOrders(
+                node.replication(),
+                node.records(),
+                node.group().expected(),
+                node.group().retries(),
+                node.identity().networked(),
+                node.config().peerSecurity() != null,
+                node::terminated);
     }
 
     /**
@@ -76,14 +88,14 @@ public final class Datastore implements AutoCloseable {
      * @throws IllegalArgumentException if the configuration is inconsistent
      */
     public static Datastore open(DatastoreConfig config) throws IOException {
-        Datastore opened = open(config, RaftLog::create);
-        EmbeddedNodes.add(opened.forUrls);
-        return opened;
+        MemberNode node = MemberNode.open(config, RaftLog::create, MemberEnvironment.REAL);
+        EmbeddedNodes.add(node.sql().sessions());
+        return new Datastore(node);
     }
 
     /**
      * Restores a backup into the data directory of {@code config}, as a new single-node cluster. Afterwards,
-     * {@link #open} it with the same configuration and let other members join. See {@link BackupFile#restore}. Blocks.
+     * {@link #open} it with the same configuration and let other members join.  Blocks.
      *
      * @param backup a Quorlite backup or an etcd snapshot; not modified
      * @return the backup's metadata
@@ -114,19 +126,8 @@ public final class Datastore implements AutoCloseable {
      * @throws IllegalArgumentException if the first revision would not exceed {@code seen}, or would be too large
      */
     public static Backup restore(Path backup, DatastoreConfig config, long seen, long bumpRevision) throws IOException {
-        return BackupFile.restore(backup, config.directory(), config.memberSettings(), seen, bumpRevision)
+        return BackupFiles.restore(backup, config.directory(), MemberNode.settings(config), seen, bumpRevision)
                 .backup();
-    }
-
-    /** Opens a member with a custom replication implementation, for tests. */
-    static Datastore open(DatastoreConfig config, ReplicationFactory replication) throws IOException {
-        return open(config, replication, MemberEnvironment.REAL);
-    }
-
-    /** Opens a member with a custom environment (clock, threads, storage), for simulations. */
-    static Datastore open(DatastoreConfig config, ReplicationFactory replication, MemberEnvironment environment)
-            throws IOException {
-        return new Datastore(MemberNode.open(config, replication, environment));
     }
 
     /** Returns the member's components, for tests. */
@@ -144,7 +145,7 @@ public final class Datastore implements AutoCloseable {
 
     /** Returns the API with which a server authenticates its clients. */
     public Logins logins() {
-        return node.logins();
+        return logins;
     }
 
     /** Writes a key, with the semantics and options of etcd's Put. */
@@ -241,7 +242,7 @@ public final class Datastore implements AutoCloseable {
      * Returns the cluster's SQL databases. {@code databases().dataSource("app")} is a standard JDBC {@code DataSource}.
      */
     public Databases databases() {
-        return node.sql().databases();
+        return databases;
     }
 
     /** Returns the cluster version: the release whose commands all members support. */
@@ -341,7 +342,7 @@ public final class Datastore implements AutoCloseable {
 
     /** Returns the API for membership changes that works on any member, by forwarding to the leader. */
     public MemberOrders memberOrders() {
-        return node.group().orders();
+        return memberOrders;
     }
 
     /**
@@ -542,7 +543,7 @@ public final class Datastore implements AutoCloseable {
      */
     @Override
     public void close() {
-        EmbeddedNodes.remove(forUrls);
+        EmbeddedNodes.remove(node.sql().sessions());
         node.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorlite.datastore;
 
-import io.quorlite.directory.MemberSettings;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.RoleTargets;
@@ -159,13 +158,6 @@ public record DatastoreConfig(
      * after the handshake.
      */
     public record PeerSecurity(TlsIdentity identity, CertificateCheck check) {}
-
-    /** Returns the settings that identify this member and its initial peers. */
-    MemberSettings memberSettings() {
-        MemberSettings.Invitation invited =
-                invitation == null ? null : new MemberSettings.Invitation(invitation.clusterId, invitation.memberId);
-        return new MemberSettings(name, clusterToken, peers, peerListen, peerAdvertise, invited);
-    }
 
     private static void requirePositive(String name, long value) {
         if (value <= 0) {

@@ -82,11 +82,12 @@ public final class DatastoreException extends RuntimeException {
     }
 
     /** Creates an error that affects only this member, so the client should retry on another member. */
-    static DatastoreException retryOnAnotherMember(Kind kind, String message) {
+    public static DatastoreException retryOnAnotherMember(Kind kind, String message) {
         return new DatastoreException(kind, message, true, false);
     }
 
-    static DatastoreException resultTooLarge(Kind kind, String message) {
+    /** Creates an error for which {@link #isResultTooLarge} is true. */
+    public static DatastoreException resultTooLarge(Kind kind, String message) {
         return new DatastoreException(kind, message, false, true);
     }
 

@@ -138,7 +138,8 @@ final class Defragmentation {
                     finish(timedOut);
                     return;
                 }
-                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > WAL_BYTES_MAX && !truncateWal()) {
+                if (state.use(store -> store.diskBytes() - store.size().totalBytes()) > WAL_BYTES_MAX
+                        && !truncateWal()) {
                     schedule(READER_WAIT_NANOS);
                     return;
                 }
@@ -177,7 +178,8 @@ final class Defragmentation {
                 return;
             }
             long nanos = System.nanoTime() - startNanos;
-            DefragmentResult summary = new DefragmentResult(bytesBefore, state.use(Store::diskBytes), packed && truncated);
+            DefragmentResult summary =
+                    new DefragmentResult(bytesBefore, state.use(Store::diskBytes), packed && truncated);
             durations.add(nanos);
             log.info(
                     "defragmentation finished bytesBefore={} bytesAfter={} complete={} millis={}",

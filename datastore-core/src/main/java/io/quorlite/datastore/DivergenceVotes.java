@@ -64,7 +64,8 @@ final class DivergenceVotes {
         this.databases = databases;
     }
 
-    private record VoteRequest(String name, long database, long requester, long groupSequence, long leaderHash, long requesterHash) {
+    private record VoteRequest(
+            String name, long database, long requester, long groupSequence, long leaderHash, long requesterHash) {
         static VoteRequest of(SystemRecord stored) {
             String[] name = stored.name().split("/");
             String[] value = text(stored).split(" ");
@@ -192,7 +193,8 @@ final class DivergenceVotes {
         long self = replication.status().memberId();
         Optional<VoteRequest> pendingRequest = records.get(nameOf(id, self))
                 .map(VoteRequest::of)
-                .filter(request -> request.groupSequence() == difference.sequence() && request.requesterHash() == difference.own());
+                .filter(request -> request.groupSequence() == difference.sequence()
+                        && request.requesterHash() == difference.own());
         if (pendingRequest.isEmpty()) {
             return Verdict.OPEN;
         }

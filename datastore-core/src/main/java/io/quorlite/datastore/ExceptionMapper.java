@@ -7,6 +7,8 @@ import io.quorlite.mvcc.MvccException;
 import io.quorlite.mvcc.ResultMemory;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.sqlite.CorruptDatabaseException;
+import io.quorlite.sqlite.MissingRowException;
+import io.quorlite.sqlite.StorageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -101,7 +103,7 @@ final class ExceptionMapper {
      */
     static DatastoreException ofRead(Throwable failure) {
         DatastoreException mapped = of(failure);
-        return Integrity.isInconclusive(failure)
+        return isInconclusive(failure)
                 ? DatastoreException.retryOnAnotherMember(
                         mapped.kind(),
                         "the read failed (" + message(failure)
@@ -138,5 +140,21 @@ final class ExceptionMapper {
     private static String message(Throwable e) {
         String message = e.getMessage();
         return message == null ? e.getClass().getSimpleName() : message;
+    }
+
+    /**
+     * Returns whether a read's exception leaves open whether the database is corrupt: true for a missing row or an
+     * unexpected runtime exception, false for a checksum or I/O error.
+     */
+    static boolean isInconclusive(Throwable thrown) {
+        return thrown instanceof MissingRowException
+                || (thrown instanceof RuntimeException && !(thrown instanceof StorageException));
+    }
+
+    static DatastoreException outOfService() {
+        return DatastoreException.retryOnAnotherMember(
+                Kind.CORRUPT,
+                "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on"
+                        + " another member");
     }
 }

@@ -1,6 +1,5 @@
 package io.quorlite.datastore;
 
-import io.quorlite.directory.MemberIdentity;
 import io.quorlite.members.ExpectedMembers;
 import io.quorlite.members.FormerMembers;
 import io.quorlite.members.Handover;
@@ -9,10 +8,8 @@ import io.quorlite.members.RoleKeeper;
 import io.quorlite.members.RoleView;
 import io.quorlite.members.VersionKeeper;
 import io.quorlite.replication.Replication;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The components that manage cluster membership and voter roles.
@@ -27,23 +24,16 @@ record GroupParts(
         FormerMembers former,
         GroupMembers membership,
         ExpectedMembers expected,
-        MembershipRequestHandler changes,
-        MemberOrders orders) {
-    /**
-     * Creates and connects the components that manage membership and roles.
-     *
-     * @param terminated supplies a future that completes when the member has terminated
-     */
+        MembershipRequestHandler changes) {
+    /** Creates and connects the components that manage membership and roles. */
     static GroupParts of(
             DatastoreConfig config,
-            MemberIdentity identity,
             Replication replication,
             SystemCalls records,
             HealthParts health,
             VersionKeeper versionKeeper,
             ScheduledExecutorService timer,
-            LongSupplier nanoClock,
-            Supplier<CompletableFuture<Void>> terminated) {
+            LongSupplier nanoClock) {
         LeaderRetries retries = new LeaderRetries(GroupMembers.TIMEOUT.toNanos(), nanoClock);
         MemberRecords attributes = new MemberRecords(records);
         RoleView roleView =
@@ -79,15 +69,7 @@ record GroupParts(
                 former,
                 membership,
                 expected,
-                new MembershipRequestHandler(replication, membership, attributes, nanoClock),
-                new MemberOrders(
-                        replication,
-                        records,
-                        expected,
-                        retries,
-                        identity.networked(),
-                        config.peerSecurity() != null,
-                        terminated));
+                new MembershipRequestHandler(replication, membership, attributes, nanoClock));
     }
 
     void tick(boolean leaderKnown) {

@@ -124,7 +124,8 @@ final class HashCheck {
     }
 
     private HashRequest.Response judge(long member, HashComparison now) {
-        boolean diverged = differingChecks >= CONFIRMING_CHECKS && now.diverged().containsKey(member);
+        boolean diverged =
+                differingChecks >= CONFIRMING_CHECKS && now.diverged().containsKey(member);
         return new HashRequest.Response(verdict(now), diverged, now.membersWithEqualContent());
     }
 

@@ -7,8 +7,6 @@ import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Replication;
 import io.quorlite.sqlite.CorruptDatabaseException;
-import io.quorlite.sqlite.MissingRowException;
-import io.quorlite.sqlite.StorageException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -161,24 +159,17 @@ final class Integrity implements AutoCloseable {
      * other runtime exception starts a full integrity check of the database.
      */
     void readFailed(Throwable thrown) {
-        if (thrown instanceof RuntimeException unexplained && isInconclusive(unexplained)) {
+        if (thrown instanceof RuntimeException unexplained && ExceptionMapper.isInconclusive(unexplained)) {
             fullCheck.start(unexplained);
         } else {
             checkFailed(thrown);
         }
     }
 
-    /**
-     * Returns whether a read's exception leaves open whether the database is corrupt: true for a missing row or an
-     * unexpected runtime exception, false for a checksum or I/O error.
-     */
-    static boolean isInconclusive(Throwable thrown) {
-        return thrown instanceof MissingRowException
-                || (thrown instanceof RuntimeException && !(thrown instanceof StorageException));
-    }
-
     private void checkFailed(Throwable thrown) {
-        if (!(isOnlyVoter() && thrown instanceof CorruptDatabaseException corruption && corruptRows.isTolerable(corruption))) {
+        if (!(isOnlyVoter()
+                && thrown instanceof CorruptDatabaseException corruption
+                && corruptRows.isTolerable(corruption))) {
             failure.accept(thrown);
         }
     }

@@ -47,7 +47,8 @@ final class LeaderRetries {
      * @param retryable the kinds of error that are retryable
      */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt, Set<Kind> retryable) {
-        Call<T> call = new Call<>(lastNumber.incrementAndGet(), attempt, retryable, nanoClock.getAsLong() + timeoutNanos);
+        Call<T> call =
+                new Call<>(lastNumber.incrementAndGet(), attempt, retryable, nanoClock.getAsLong() + timeoutNanos);
         if (stopped == null) {
             call.attempt();
         }

@@ -37,8 +37,7 @@ final class LeaderSessions implements AutoCloseable {
     }
 
     CompletableFuture<byte[]> handle(ForwardedSqlRequest request) {
-        return members.computeIfAbsent(request.memberId(), id -> host.connect())
-                .handle(request.message());
+        return members.computeIfAbsent(request.memberId(), id -> host.connect()).handle(request.message());
     }
 
     /**

@@ -42,8 +42,8 @@ final class LeaseCalls {
     /** Renews a lease. Completes with its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(long leaseId, Caller caller) {
         return allowed(caller, rights -> RequestAuthorizer.requireLease(rights, leaseId, table.get()))
-                .thenCompose(
-                        allowed -> sendToLeader(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
+                .thenCompose(allowed ->
+                        sendToLeader(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
     }
 
     /** Completes if {@code caller} passes the permission check {@code need}, and fails otherwise. */

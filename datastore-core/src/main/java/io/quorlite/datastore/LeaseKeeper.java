@@ -152,7 +152,8 @@ final class LeaseKeeper {
      * gets the index only after a quorum confirms its leadership. A deposed leader gets the index from its successor,
      * and sees the newer term before it has applied the index.
      */
-    private CompletableFuture<byte[]> withConfirmedLeadership(long leaderTerm, Supplier<CompletableFuture<byte[]>> then) {
+    private CompletableFuture<byte[]> withConfirmedLeadership(
+            long leaderTerm, Supplier<CompletableFuture<byte[]>> then) {
         if (leaderTerm == 0 || !leadsIn(leaderTerm)) {
             return CompletableFuture.completedFuture(LeaseRequest.notLeader());
         }

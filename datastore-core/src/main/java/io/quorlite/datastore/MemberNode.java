@@ -2,10 +2,12 @@ package io.quorlite.datastore;
 
 import io.quorlite.directory.DataDirectory;
 import io.quorlite.directory.MemberIdentity;
+import io.quorlite.directory.MemberSettings;
 import io.quorlite.disk.FullDisk;
 import io.quorlite.history.StorePosition;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
+import io.quorlite.members.StoredVersion;
 import io.quorlite.members.VersionKeeper;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.DiskFullException;
@@ -46,7 +48,7 @@ final class MemberNode implements AutoCloseable {
     private final ClusterVersion version;
     private final VersionKeeper versionKeeper;
     private final AuthTokens tokens;
-    private final Logins logins;
+
     private final SerialChanges accountChanges;
     private final HealthParts health;
     private final GroupParts group;
@@ -87,6 +89,20 @@ final class MemberNode implements AutoCloseable {
         }
     }
 
+    /** Returns the settings that identify the configured member and its initial peers. */
+    static MemberSettings settings(DatastoreConfig config) {
+        DatastoreConfig.Invitation invitation = config.invitation();
+        return new MemberSettings(
+                config.name(),
+                config.clusterToken(),
+                config.peers(),
+                config.peerListen(),
+                config.peerAdvertise(),
+                invitation == null
+                        ? null
+                        : new MemberSettings.Invitation(invitation.clusterId(), invitation.memberId()));
+    }
+
     private static IOException failed(DatastoreConfig config, IOException failure) {
         return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
     }
@@ -99,7 +115,7 @@ final class MemberNode implements AutoCloseable {
         this.config = config;
         this.failure = new NodeFailure(config.name(), config.directory());
         this.closing = new MemberCloser(config.name(), this::closeParts, this::completeTerminated);
-        this.directory = opened.add(DataDirectory.open(config.directory(), config.memberSettings()));
+        this.directory = opened.add(DataDirectory.open(config.directory(), settings(config)));
         MemberIdentity identity = directory.identity();
         this.threads = opened.add(environment.threads().start(config.name(), config.readThreads()));
         this.state = opened.add(new StoreState(
@@ -123,19 +139,21 @@ final class MemberNode implements AutoCloseable {
         this.leases = new LeaseCalls(replication, logParts.retries(), logParts.barriers(), state::leases, state::auth);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
-        this.version = new ClusterVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
+        StoredVersion storedVersion =
+                new StoredVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
+        this.version = storedVersion.view();
         version.require();
         this.versionKeeper = new VersionKeeper(
                 replication,
                 records,
-                version,
+                storedVersion,
                 // a corrupt member cannot read whether the cluster version is already recorded
                 () -> directory.isFounding() && !state.isCorrupt(),
                 release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
                 environment.random(),
                 nanoClock);
         this.tokens = new AuthTokens(nanoClock);
-        this.logins = new Logins(state::auth, records, version, proposer, tokens);
+
         this.accountChanges = new SerialChanges("users and roles", timeoutNanos, nanoClock);
         this.health = HealthParts.of(
                 config,
@@ -147,18 +165,12 @@ final class MemberNode implements AutoCloseable {
                 records,
                 threads.maintenance(),
                 failure);
-        this.group = GroupParts.of(
-                config,
-                identity,
-                replication,
-                records,
-                health,
-                versionKeeper,
-                threads.timer(),
-                nanoClock,
-                this::terminated);
+        this.group = GroupParts.of(config, replication, records, health, versionKeeper, threads.timer(), nanoClock);
         this.hub = new WatchHub(
-                new StoreWatchHistory(state, this::readFailed), threads.watches(), WatchLimits.DEFAULT, state.revision());
+                new StoreWatchHistory(state, this::readFailed),
+                threads.watches(),
+                WatchLimits.DEFAULT,
+                state.revision());
         this.progress = new WatchProgress(hub, threads.timer(), failure);
         this.sweep = new CompactionSweep(state, threads.maintenance(), failure);
         this.defragmentation =
@@ -340,8 +352,12 @@ final class MemberNode implements AutoCloseable {
         return versionKeeper;
     }
 
-    Logins logins() {
-        return logins;
+    AuthTokens tokens() {
+        return tokens;
+    }
+
+    MemberIdentity identity() {
+        return directory.identity();
     }
 
     SerialChanges accountChanges() {
@@ -446,7 +462,8 @@ final class MemberNode implements AutoCloseable {
         step(failures, sql.rebuild()::close);
         step(failures, integrity::close);
         step(failures, logParts.replication()::close); // transfers leadership, applies what it can
-        boolean logMayBeWriting = !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
+        boolean logMayBeWriting =
+                !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
         step(failures, () -> stopServing(ExceptionMapper.stopped()));
         step(failures, () -> endWatches(logMayBeWriting));
         step(failures, sql.leaderSessions()::close);

@@ -177,7 +177,10 @@ public final class MemberOrders {
     }
 
     private @Nullable ExpectedMember find(long memberId, ExpectedMembers.Known known) {
-        return notYetJoined(known).filter(each -> each.id() == memberId).findFirst().orElse(null);
+        return notYetJoined(known)
+                .filter(each -> each.id() == memberId)
+                .findFirst()
+                .orElse(null);
     }
 
     private boolean isTaken(PeerAddress address, long memberId, ExpectedMembers.Known known) {

@@ -144,7 +144,10 @@ final class MembershipRequestHandler {
                 .call(
                         () -> {
                             Duration since = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
-                            return members.refusal(action, memberId, since.compareTo(RESPONSE_AGE_MAX) < 0 ? since : RESPONSE_AGE_MAX)
+                            return members.refusal(
+                                            action,
+                                            memberId,
+                                            since.compareTo(RESPONSE_AGE_MAX) < 0 ? since : RESPONSE_AGE_MAX)
                                     .<CompletableFuture<Boolean>>map(reason -> CompletableFuture.failedFuture(
                                             new ReplicationException(ReplicationException.Kind.OVERLOADED, reason)))
                                     .orElse(CompletableFuture.completedFuture(true));

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
  * Thread-safe.
  */
 final class NamedDatabase implements SessionSource {
-    private final Databases databases;
-    private final String node;
+    private final DatabaseCatalog catalog;
+    private final DatabaseSessions sessions;
     private final String name;
     private final boolean create;
 
@@ -24,25 +24,25 @@ final class NamedDatabase implements SessionSource {
      * @param node this member's name
      * @param create whether the first session creates the database if it does not exist
      */
-    NamedDatabase(Databases databases, String node, String name, boolean create) {
-        this.databases = databases;
-        this.node = node;
+    NamedDatabase(DatabaseCatalog catalog, DatabaseSessions sessions, String name, boolean create) {
+        this.catalog = catalog;
+        this.sessions = sessions;
         this.name = name;
         this.create = create;
     }
 
     @Override
     public Session open() throws SessionException {
-        SqlDatabase database = databases.database(name);
+        SqlDatabase database = catalog.database(name);
         if (database == null) {
             database = findOrCreate();
         }
-        return databases.session(database);
+        return sessions.session(database);
     }
 
     private SqlDatabase findOrCreate() throws SessionException {
-        await(create ? databases.create(name) : databases.sync());
-        SqlDatabase database = databases.database(name);
+        await(create ? catalog.create(name) : catalog.sync());
+        SqlDatabase database = catalog.database(name);
         if (database == null) {
             throw new SessionException(Condition.NO_DATABASE, "there is no database \"" + name + "\"");
         }
@@ -68,6 +68,6 @@ final class NamedDatabase implements SessionSource {
 
     @Override
     public String url() {
-        return "jdbc:quorlite:embedded:" + node + "/" + name;
+        return "jdbc:quorlite:embedded:" + sessions.name() + "/" + name;
     }
 }

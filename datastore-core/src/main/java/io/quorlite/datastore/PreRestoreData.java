@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.history.ReplacedDatabases;
 import io.quorlite.history.StoreFile;
 import io.quorlite.sqlite.Throttle;
@@ -77,7 +77,7 @@ final class PreRestoreData {
             StoreFile.recordAuthState(replaced);
             Throttle throttle = backups.throttle();
             int hash = StoreFile.hash(replaced, throttle).hash();
-            BackupFile.write(
+            BackupFiles.write(
                     replaced,
                     ReplacedDatabases.databasesOf(replaced),
                     backup,

@@ -1,6 +1,5 @@
 package io.quorlite.datastore;
 
-import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.history.StorePosition;
 import io.quorlite.integrity.HashVerdict;
 import io.quorlite.replication.Replication;
@@ -124,13 +123,6 @@ final class Rebuild implements AutoCloseable {
         return done.get();
     }
 
-    static DatastoreException outOfService() {
-        return DatastoreException.retryOnAnotherMember(
-                Kind.CORRUPT,
-                "this member's data is corrupt and is being rebuilt from the leader's snapshot; retry on"
-                        + " another member");
-    }
-
     /**
      * Replaces a database that was found corrupt at startup with the leader's snapshot. Blocks until then, so that no
      * client sees the empty database that is open in the meantime.
@@ -168,13 +160,14 @@ final class Rebuild implements AutoCloseable {
             if (closed || !canFetchSnapshot.getAsBoolean()) {
                 return false;
             }
-            reason = outOfService();
+            reason = ExceptionMapper.outOfService();
             state.takeOutOfService(reason);
             thread = new Thread(this::run, name + "-rebuild");
             thread.setDaemon(true);
             worker = thread;
         }
-        log.error("{} is out of service until it has installed the leader's snapshot: {}", name, corruption.getMessage());
+        log.error(
+                "{} is out of service until it has installed the leader's snapshot: {}", name, corruption.getMessage());
         applied.pause(reason);
         service.suspend(reason);
         thread.start();
@@ -246,7 +239,8 @@ final class Rebuild implements AutoCloseable {
                                 : "the leader is still comparing its data with the other voters'; start any voter that is down");
                 return PAUSE_MILLIS;
             }
-            if (System.nanoTime() - backoffEndNanos < 0 && state.divergedMarker().isSet()) {
+            if (System.nanoTime() - backoffEndNanos < 0
+                    && state.divergedMarker().isSet()) {
                 logObstacle("this member diverged again soon after its last rebuild, so the next one is delayed;"
                         + " check this machine for faults");
                 return PAUSE_MILLIS;

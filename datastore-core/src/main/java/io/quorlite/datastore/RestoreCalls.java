@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.backup.BackupChunkReader;
 import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
@@ -123,9 +124,9 @@ final class RestoreCalls {
     }
 
     private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
-        BackupFile.Verified verified = BackupFile.verify(file);
+        BackupFile.Verified verified = BackupFiles.verify(file);
         String sha256 = verified.sha256();
-        BackupFacts backup = BackupFile.facts(file);
+        BackupFacts backup = BackupFiles.facts(file);
         require(plan(backup, options.bumpRevision()), options);
         if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
             throw new DatastoreException(

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
  * The components for a member's SQL databases.
  *
  * @param replicas applies the Raft log to the databases
- * @param databases the API for this member's clients
+ * @param catalog creates, drops and looks up databases by name
+ * @param sessions opens clients' sessions
  * @param leaderSessions hosts, on the leader, the sessions that followers forward
  * @param exports exports databases as SQLite files
  * @param snapshots creates and installs snapshots of the SQL databases together with the key-value database
@@ -19,7 +20,9 @@ import java.util.function.LongSupplier;
  */
 record SqlParts(
         SqlReplicas replicas,
-        Databases databases,
+        DatabaseCatalog catalog,
+        DatabaseSessions sessions,
+        ExportCheck exportCheck,
         LeaderSessions leaderSessions,
         SqlExports exports,
         StoreSnapshots snapshots,
@@ -57,24 +60,24 @@ record SqlParts(
                         health.applySpace()));
         all.quota().set(config.sqlQuotaBytes());
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
-        Databases databases = new Databases(
+        DatabaseCatalog catalog = new DatabaseCatalog(
+                records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
+        DatabaseSessions sessions = new DatabaseSessions(
                 config.name(),
-                records,
-                version,
-                new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()),
+                catalog,
                 all,
                 log.barriers(),
                 threads.timer(),
-                exports,
                 () -> log.status().isLeader(),
                 () -> log.replication().status().isLeader(),
-                log.replication()::canFetchDatabase,
                 () -> new LeaderSqlTransport(
                         log.replication(), directory.identity().memberId(), config.requestTimeout()));
         return new SqlParts(
                 new SqlReplicas(state, all),
-                databases,
-                new LeaderSessions(log.replication(), (id, create) -> databases.leaderSource(id)),
+                catalog,
+                sessions,
+                new ExportCheck(catalog, sessions, log.replication()::canFetchDatabase),
+                new LeaderSessions(log.replication(), (id, create) -> sessions.leaderSource(id)),
                 exports,
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(

@@ -129,7 +129,9 @@ final class SqlRebuild implements AutoCloseable {
                 || !needingSnapshot.isEmpty()
                 // also while a divergence vote is undecided, which can take long if a voter is down
                 || !databases.needingSnapshots().isEmpty();
-        if (cannotServe && replication.canFetchDatabase() && replication.status().isLeader()) {
+        if (cannotServe
+                && replication.canFetchDatabase()
+                && replication.status().isLeader()) {
             transferLeadership();
             return;
         }

@@ -120,7 +120,7 @@ final class StoreState implements AutoCloseable {
             }
             corruptionAtStart = corruption;
             lastKnown = position;
-            takeOutOfService(Rebuild.outOfService());
+            takeOutOfService(ExceptionMapper.outOfService());
             return openStore(placeholder.file());
         }
     }

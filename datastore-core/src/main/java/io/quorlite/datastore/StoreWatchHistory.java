@@ -73,7 +73,7 @@ final class StoreWatchHistory implements WatchHistory {
             throw error;
         } catch (RuntimeException | Error e) {
             fatal.accept(e);
-            if (Integrity.isInconclusive(e)) {
+            if (ExceptionMapper.isInconclusive(e)) {
                 throw ExceptionMapper.ofRead(e);
             }
             throw e;

@@ -145,8 +145,8 @@ final class WritePath {
                     "the transaction's comparisons and sorted ranges may scan " + scanned + " bytes; the limit is "
                             + SCANNED_BYTES_MAX + " or twice the database size, so use fewer or smaller ranges");
         }
-        Supplier<CompletableFuture<T>> proposal = () ->
-                propose(caller, new Command.Write(txn), outcome -> toResult.apply(((Outcome.Written) outcome).result()));
+        Supplier<CompletableFuture<T>> proposal = () -> propose(
+                caller, new Command.Write(txn), outcome -> toResult.apply(((Outcome.Written) outcome).result()));
         return mayExceedResultMemory(txn) ? proposeIfResultFits(txn, caller, proposal) : proposal.get();
     }
 

@@ -134,7 +134,8 @@ public final class DataDirectory implements AutoCloseable {
      * @throws IOException if the directory is locked or already contains data
      */
     @SuppressWarnings("resource") // the returned directory owns the lock
-    static DataDirectory create(Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier databaseSupplier)
+    static DataDirectory create(
+            Path directory, MemberIdentity identity, StoppedDirectory.DatabaseSupplier databaseSupplier)
             throws IOException {
         Path root = checkedAbsolutePath(directory);
         createDurably(root);

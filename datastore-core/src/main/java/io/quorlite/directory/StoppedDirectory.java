@@ -57,7 +57,8 @@ public final class StoppedDirectory implements AutoCloseable {
                             + " other members can join it afterwards");
         }
         MemberIdentity generated = MemberIdentity.of(settings);
-        DataDirectory data = DataDirectory.create(directory, generated.ofSurvivor(generated.clusterId()), databaseSupplier);
+        DataDirectory data =
+                DataDirectory.create(directory, generated.ofSurvivor(generated.clusterId()), databaseSupplier);
         try {
             SingleNodeRecovery.complete(data);
             return new StoppedDirectory(data);

@@ -88,7 +88,8 @@ public final class ClusterReassignment {
         try (Connection connection = DatabaseCopies.openDurably(file)) {
             connection.setAutoCommit(false);
             List<SystemRecord> counts = new ArrayList<>();
-            groupCounts.forEach((id, count) -> counts.add(new SystemRecord(DatabaseRecord.countOf(id), Bytes.EMPTY, count)));
+            groupCounts.forEach(
+                    (id, count) -> counts.add(new SystemRecord(DatabaseRecord.countOf(id), Bytes.EMPTY, count)));
             Set<String> names = counts.stream().map(SystemRecord::name).collect(Collectors.toSet());
             RecordSum before = new RecordSum();
             RecordSum after = new RecordSum();

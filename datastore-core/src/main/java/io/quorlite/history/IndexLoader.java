@@ -53,7 +53,8 @@ final class IndexLoader {
         boolean tombstone = version == 0;
         KeyState before = index.append(key, packed, tombstone, createRevision, version);
         warnIfLarge(before == null ? IndexSize.of(1, key.length(), 1) : IndexSize.of(0, 0, 1));
-        boolean consistent = tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);
+        boolean consistent =
+                tombstone ? createRevision == 0 && lease == 0 : follows(main, createRevision, version, before);
         if (!consistent) {
             throw new CorruptDatabaseException(
                     "history row " + Revision.unpack(packed) + " is inconsistent with the previous version of its key");

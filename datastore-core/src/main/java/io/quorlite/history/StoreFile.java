@@ -146,8 +146,8 @@ public final class StoreFile {
     static void writeBackupMetadata(Connection connection, Map<String, String> metadata) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE IF EXISTS " + METADATA_TABLE);
-            statement.executeUpdate(
-                    "CREATE TABLE " + METADATA_TABLE + " (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID");
+            statement.executeUpdate("CREATE TABLE " + METADATA_TABLE
+                    + " (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID");
         }
         try (PreparedStatement insert =
                 connection.prepareStatement("INSERT INTO " + METADATA_TABLE + " (name, value) VALUES (?, ?)")) {
@@ -203,7 +203,8 @@ public final class StoreFile {
         try (Connection connection = DatabaseCopies.openForChange(backup)) {
             Schema.TABLES.update(connection);
             List<SystemRecord> kept = removeRecords(connection);
-            initializeRestored(connection, old.clusterId(), old.appliedIndex(), old.appliedTerm(), old.stateHash(), revision);
+            initializeRestored(
+                    connection, old.clusterId(), old.appliedIndex(), old.appliedTerm(), old.stateHash(), revision);
             addRecords(connection, restored(records, kept));
         } catch (SQLException e) {
             throw StorageException.of("converting the backup " + backup + " into a database", e);
@@ -259,7 +260,8 @@ public final class StoreFile {
         Map<String, String> metadata = new TreeMap<>();
         try (Connection connection = DatabaseCopies.open(backup)) {
             Schema.check(connection);
-            if (SqliteDatabase.queryLong(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + METADATA_TABLE + "'")
+            if (SqliteDatabase.queryLong(
+                            connection, "SELECT count(*) FROM sqlite_schema WHERE name = '" + METADATA_TABLE + "'")
                     == 0) {
                 return metadata;
             }

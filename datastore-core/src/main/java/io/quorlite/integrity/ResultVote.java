@@ -37,12 +37,15 @@ public final class ResultVote {
         if (own != 0 && isMajority(own, reportedHashes, voters)) {
             return Verdict.OWN;
         }
-        return isMajority(leaderHash, reportedHashes, voters) || reportedHashes.size() >= voters ? Verdict.LEADERS : Verdict.OPEN;
+        return isMajority(leaderHash, reportedHashes, voters) || reportedHashes.size() >= voters
+                ? Verdict.LEADERS
+                : Verdict.OPEN;
     }
 
     /** Returns whether a majority of the voters agrees on a result hash other than the leader's. */
     public static boolean isOutvoted(long leaderHash, Collection<Long> reportedHashes, int voters) {
-        return reportedHashes.stream().anyMatch(hash -> hash != leaderHash && hash != 0 && isMajority(hash, reportedHashes, voters));
+        return reportedHashes.stream()
+                .anyMatch(hash -> hash != leaderHash && hash != 0 && isMajority(hash, reportedHashes, voters));
     }
 
     private static boolean isMajority(long hash, Collection<Long> reportedHashes, int voters) {

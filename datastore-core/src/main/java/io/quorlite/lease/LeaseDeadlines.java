@@ -114,7 +114,10 @@ public final class LeaseDeadlines {
     public synchronized long renew(long leaseId, long givenMillis) {
         long nowMillis = latest(givenMillis);
         Deadline deadline = deadlines.get(leaseId);
-        if (deadline != null && deadline.checkpointed && !deadline.checkpointPending && deadline.expiryMillis > nowMillis) {
+        if (deadline != null
+                && deadline.checkpointed
+                && !deadline.checkpointPending
+                && deadline.expiryMillis > nowMillis) {
             byCheckpoint.remove(deadline); // prevents a new checkpoint while the caller clears the old one and renews
             return CHECKPOINTED;
         }

@@ -1,10 +1,8 @@
 package io.quorlite.members;
 
-import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +21,12 @@ import java.util.concurrent.TimeoutException;
  * <p>Thread-safe; no method blocks.
  */
 public final class ClusterVersion {
-    private static final String RECORD = "version/cluster";
     private static final long INITIAL_VERSION_SECONDS_MAX = 10;
 
     private final ClusterRecords records;
     private final Release assumed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final CompletableFuture<Void> formed;
     private volatile Release current;
 
     /**
@@ -39,6 +36,16 @@ public final class ClusterVersion {
      *     cluster alone, because that member stores the version before any other member reads it
      */
     public ClusterVersion(ClusterRecords records, Release assumed) {
+        this(records, assumed, new CompletableFuture<>());
+    }
+
+    /**
+     * Creates a view of the cluster version for a running member.
+     *
+     * @param formed completes when the cluster has its initial version; {@link #reaches} waits for it
+     */
+    public ClusterVersion(ClusterRecords records, Release assumed, CompletableFuture<Void> formed) {
+        this.formed = formed;
         this.records = records;
         this.assumed = assumed;
         this.current = recorded();
@@ -67,7 +74,7 @@ public final class ClusterVersion {
         }
         Release wanted = new Release(major, minor);
         CompletableFuture<Boolean> reached = records.sync()
-                .thenCompose(seen -> isRecorded(wanted) ? CompletableFuture.<Void>completedFuture(null) : begun.copy())
+                .thenCompose(seen -> isRecorded(wanted) ? CompletableFuture.<Void>completedFuture(null) : formed.copy())
                 .thenApply(done -> isRecorded(wanted));
         return reached.orTimeout(INITIAL_VERSION_SECONDS_MAX, TimeUnit.SECONDS)
                 .exceptionallyCompose(failure ->
@@ -87,11 +94,6 @@ public final class ClusterVersion {
      */
     private boolean isRecorded(Release wanted) {
         return recorded().compareTo(wanted) >= 0;
-    }
-
-    /** Signals that the cluster has its initial version, which releases callers waiting in {@link #reaches}. */
-    void begun() {
-        begun.complete(null);
     }
 
     /**
@@ -134,28 +136,13 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns whether a cluster version is stored in the cluster metadata. None is stored while a new cluster is still
-     * forming, or if release 0.1 created the cluster.
-     */
-    boolean hasRecord() {
-        return known().isPresent();
-    }
-
-    /**
-     * Returns whether this member created the cluster alone with this release, so that the cluster version is known
-     * even before it is stored.
-     */
-    boolean isSoleFounder() {
-        return assumed.equals(Release.THIS);
-    }
-
-    /**
      * Returns a condition for a cluster metadata transaction, which holds only if the stored cluster version has not
      * changed since this call.
      */
     public SystemTxn.Condition unchanged() {
         return new SystemTxn.Condition(
-                RECORD, records.get(RECORD).map(SystemRecord::version).orElse(0L));
+                StoredVersion.RECORD,
+                records.get(StoredVersion.RECORD).map(SystemRecord::version).orElse(0L));
     }
 
     /**
@@ -166,26 +153,7 @@ public final class ClusterVersion {
         return new SystemTxn.Change(VersionPoll.RECORD, null);
     }
 
-    static SystemTxn.Change to(Release release) {
-        return new SystemTxn.Change(RECORD, Bytes.utf8(release.toString()));
-    }
-
-    /**
-     * Returns the cluster version as stored in the cluster metadata, or the assumed version if none is stored. The
-     * cached value of {@link #current} follows slightly later.
-     */
-    Release recorded() {
-        return known().orElse(assumed);
-    }
-
-    private Optional<Release> known() {
-        return records.get(RECORD).map(ClusterVersion::decoded);
-    }
-
-    private static Release decoded(SystemRecord known) {
-        String text = new String(known.value().unsafeArray(), StandardCharsets.UTF_8);
-        return Release.of(text)
-                .orElseThrow(
-                        () -> new IllegalStateException("the cluster version record is invalid: " + known.value()));
+    private Release recorded() {
+        return StoredVersion.read(records).orElse(assumed);
     }
 }

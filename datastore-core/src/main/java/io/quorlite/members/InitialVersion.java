@@ -31,12 +31,12 @@ final class InitialVersion {
 
     private final Replication replication;
     private final ClusterRecords records;
-    private final ClusterVersion version;
+    private final StoredVersion version;
     private final VersionPoll versionPoll;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile Set<Long> unresponsiveBefore = Set.of();
 
-    InitialVersion(Replication replication, ClusterRecords records, ClusterVersion version, VersionPoll versionPoll) {
+    InitialVersion(Replication replication, ClusterRecords records, StoredVersion version, VersionPoll versionPoll) {
         this.replication = replication;
         this.records = records;
         this.version = version;
@@ -105,6 +105,7 @@ final class InitialVersion {
 
     private CompletableFuture<Boolean> setVersion(Release first) {
         log.info("setting the new cluster's initial version to {}", first);
-        return records.commit(new SystemTxn(List.of(version.unchanged()), List.of(ClusterVersion.to(first))));
+        return records.commit(
+                new SystemTxn(List.of(version.view().unchanged()), List.of(StoredVersion.changeTo(first))));
     }
 }

@@ -185,7 +185,8 @@ public final class RoleKeeper {
      * Starts the next role change or leadership transfer and returns its future, or returns null if none is needed now.
      */
     private @Nullable CompletableFuture<?> next(RoleTargets targets) {
-        List<RoleMember> members = view.members().stream().map(this::adjustedForPlanning).toList();
+        List<RoleMember> members =
+                view.members().stream().map(this::adjustedForPlanning).toList();
         OptionalLong successor = RolePlanner.successor(members);
         if (successor.isPresent() && !isBackedOff(successor.getAsLong())) {
             long id = successor.getAsLong();

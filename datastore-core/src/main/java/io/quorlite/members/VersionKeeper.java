@@ -33,7 +33,7 @@ public final class VersionKeeper implements MemberBelongings {
 
     private final Replication replication;
     private final ClusterRecords records;
-    private final ClusterVersion version;
+    private final StoredVersion version;
     private final BooleanSupplier founding;
     private final Consumer<Release> versionListener;
     private final VersionPoll versionPoll;
@@ -52,7 +52,7 @@ public final class VersionKeeper implements MemberBelongings {
     public VersionKeeper(
             Replication replication,
             ClusterRecords records,
-            ClusterVersion version,
+            StoredVersion version,
             BooleanSupplier founding,
             Consumer<Release> versionListener,
             LongSupplier random,
@@ -90,7 +90,8 @@ public final class VersionKeeper implements MemberBelongings {
         String reason = unresponsive.isEmpty()
                 ? "concurrent changes by other members kept interrupting the version check; retry"
                 : unresponsive.stream().map(Member::name).collect(Collectors.joining(", "))
-                        + (unresponsive.size() == 1 ? " has" : " have") + " not confirmed running version " + Release.THIS;
+                        + (unresponsive.size() == 1 ? " has" : " have") + " not confirmed running version "
+                        + Release.THIS;
         return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
     }
 
@@ -127,16 +128,16 @@ public final class VersionKeeper implements MemberBelongings {
             return false; // no leader, or this member has not been added yet
         }
         boolean reported = publishRelease(self);
-        if (version.hasRecord()) {
-            versionListener.accept(version.recorded());
+        if (version.exists()) {
+            versionListener.accept(version.get());
         } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
             initialVersion.poll();
         }
         if (!founding.getAsBoolean()) {
-            version.begun();
+            version.markFormed();
         }
         versionPoll.tick();
-        return reported && version.hasRecord() && !founding.getAsBoolean() && versionPoll.isIdle();
+        return reported && version.exists() && !founding.getAsBoolean() && versionPoll.isIdle();
     }
 
     /**
@@ -154,9 +155,12 @@ public final class VersionKeeper implements MemberBelongings {
     private boolean publishRelease(long self) {
         MemberRelease reported = MemberRelease.of(records, self).orElse(null);
         long requestNumber = VersionPoll.currentNumber(records);
-        boolean known = reported != null && reported.release().equals(Release.THIS) && (requestNumber == 0 || reported.answered() == requestNumber);
+        boolean known = reported != null
+                && reported.release().equals(Release.THIS)
+                && (requestNumber == 0 || reported.answered() == requestNumber);
         if (!known && publishing.compareAndSet(false, true)) {
-            Change change = new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, requestNumber).encode());
+            Change change =
+                    new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, requestNumber).encode());
             var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
                     .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
         }

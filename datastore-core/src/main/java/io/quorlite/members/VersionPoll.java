@@ -27,7 +27,7 @@ final class VersionPoll {
 
     private final Replication replication;
     private final ClusterRecords records;
-    private final ClusterVersion version;
+    private final StoredVersion version;
     private final LongSupplier random;
     private final LongSupplier nanoClock;
     private final AtomicReference<@Nullable Request> current = new AtomicReference<>();
@@ -67,7 +67,7 @@ final class VersionPoll {
     VersionPoll(
             Replication replication,
             ClusterRecords records,
-            ClusterVersion version,
+            StoredVersion version,
             LongSupplier random,
             LongSupplier nanoClock) {
         this.replication = replication;
@@ -181,8 +181,10 @@ final class VersionPoll {
      */
     private SystemTxn raising(SystemRecord requestRecord) {
         return new SystemTxn(
-                List.of(new Condition(RECORD, requestRecord.version()), version.unchanged()),
-                List.of(new Change(RECORD, null), ClusterVersion.to(Release.THIS)));
+                List.of(
+                        new Condition(RECORD, requestRecord.version()),
+                        version.view().unchanged()),
+                List.of(new Change(RECORD, null), StoredVersion.changeTo(Release.THIS)));
     }
 
     private boolean isOverdue(Request request) {
@@ -196,11 +198,12 @@ final class VersionPoll {
 
     private boolean hasResponded(long memberId, long number) {
         return MemberRelease.of(records, memberId)
-                .filter(reported -> reported.answered() == number && reported.release().compareTo(Release.THIS) >= 0)
+                .filter(reported ->
+                        reported.answered() == number && reported.release().compareTo(Release.THIS) >= 0)
                 .isPresent();
     }
 
     private boolean isRaised() {
-        return version.recorded().compareTo(Release.THIS) >= 0;
+        return version.get().compareTo(Release.THIS) >= 0;
     }
 }

@@ -129,7 +129,8 @@ public final class RangeEvaluator {
 
     static MvccException compacted(long requested, long compacted) {
         return new MvccException(
-                MvccException.Kind.COMPACTED, "revision " + requested + " is below the compacted revision " + compacted);
+                MvccException.Kind.COMPACTED,
+                "revision " + requested + " is below the compacted revision " + compacted);
     }
 
     private static <T> T sortAndFilter(

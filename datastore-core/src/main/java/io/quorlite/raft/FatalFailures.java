@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class FatalFailures {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftReplication.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FatalFailures.class);
 
     private final Replica replica;
     private final String name;

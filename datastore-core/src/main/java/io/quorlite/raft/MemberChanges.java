@@ -393,8 +393,7 @@ final class MemberChanges {
         }
     }
 
-    private void recordState(long memberId, MembershipState state)
-            throws ReplicationException, InterruptedException {
+    private void recordState(long memberId, MembershipState state) throws ReplicationException, InterruptedException {
         if (membership.registry().state(memberId).compareTo(state) < 0) {
             steps.append(
                     "mark member " + name(memberId) + " as " + state,

@@ -131,8 +131,9 @@ public final class RaftReplication implements Replication {
             AddressBook book = new AddressBook();
             MemberRegistry registry = MemberRegistry.open(
                     config.directory().resolve("members"), book, config.self(), config.initialMembers());
-            PeerTransport transport =
-                    config.networked() ? environment.transports().create(transportConfig, book, registry::removed) : null;
+            PeerTransport transport = config.networked()
+                    ? environment.transports().create(transportConfig, book, registry::removed)
+                    : null;
             RaftMember starting = new RaftMember(
                     config,
                     replica,

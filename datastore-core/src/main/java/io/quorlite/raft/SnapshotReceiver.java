@@ -34,7 +34,8 @@ final class SnapshotReceiver implements InstallGate, SnapshotStore.Downloads {
      *
      * @param localDatabaseSuffices whether no download is needed if the local database has already applied {@code index}
      */
-    private record PendingRequest(SnapshotUri offered, long index, boolean localDatabaseSuffices, PendingInstall pendingInstall) {}
+    private record PendingRequest(
+            SnapshotUri offered, long index, boolean localDatabaseSuffices, PendingInstall pendingInstall) {}
 
     private final Replica replica;
     private final SnapshotDownload.Context context;

@@ -267,7 +267,8 @@ final class ClientSession implements Session {
 
     private Results run(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
         if (texts.size() == 1 && request.parameters().size() == 1) {
-            return new Results(List.of(executeOne(texts.get(0), request.parameters().get(0), request.pageRows())));
+            return new Results(
+                    List.of(executeOne(texts.get(0), request.parameters().get(0), request.pageRows())));
         }
         List<Result> results = new ArrayList<>();
         for (@Nullable Object[] values : request.parameters()) {
@@ -295,7 +296,8 @@ final class ClientSession implements Session {
                 "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
     }
 
-    private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows) throws SqlFailure, SessionException {
+    private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows)
+            throws SqlFailure, SessionException {
         List<SqlValue> parameters = new ArrayList<>(values.length);
         for (Object value : values) {
             parameters.add(SqlValue.of(value));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * purposes: followers apply them, and the leader replays them if the SQLite transaction that it shares with the rest of
  * its commit group is rolled back. Not thread-safe.
  */
-final class LeaderTransaction implements TransactionTranscript.StatementExecutor {
+final class LeaderTransaction implements StatementExecutor {
     static final int STATEMENTS_MAX = 100_000;
     static final long BYTES_MAX = 8 << 20;
 
@@ -46,7 +46,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
     private boolean rolledBack;
     private boolean wroteVirtualTable;
 
-    LeaderTransaction(SqlWriter writer, OpenCommitGroup group, long seed, SessionState sessionState) throws SQLException {
+    LeaderTransaction(SqlWriter writer, OpenCommitGroup group, long seed, SessionState sessionState)
+            throws SQLException {
         this.writer = writer;
         this.group = group;
         this.seed = seed;
@@ -172,7 +173,7 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         }
         SqliteError error;
         try {
-            error = run(FLUSH, RowSink.DISCARD, SqlWriter.VALUE_BYTES_MAX).error();
+            error = run(FLUSH, RowSink.DISCARD, StatementLimits.VALUE_BYTES_MAX).error();
         } catch (SQLException e) {
             error = SqliteError.of(e);
         }
@@ -229,7 +230,13 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         long delayMillis = nowMillis - group.timeMillis();
         SessionState restoredState = traits.readsSessionState() ? sessionState : null;
         SqlStatement statement = new SqlStatement(
-                traits.sql(), delayMillis, traits.countsChanges(), traits.clockFreeFunctions(), restoredState, 0, parameters);
+                traits.sql(),
+                delayMillis,
+                traits.countsChanges(),
+                traits.clockFreeFunctions(),
+                restoredState,
+                0,
+                parameters);
         long cost = cost(statement);
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
         TransactionRun.Outcome ended = run(statement, resultRows, traits.valueBytesMax());
@@ -242,7 +249,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         }
         if (error != null && ended.undidAll()) {
             rolledBack = true;
-            sessionState = new SessionState(sessionState.lastRowid(), traits.countsChanges() ? 0 : sessionState.changes());
+            sessionState =
+                    new SessionState(sessionState.lastRowid(), traits.countsChanges() ? 0 : sessionState.changes());
             group.rebuild();
             throw error.failure();
         }
@@ -269,7 +277,8 @@ final class LeaderTransaction implements TransactionTranscript.StatementExecutor
         return cost;
     }
 
-    private TransactionRun.Outcome run(SqlStatement statement, RowSink resultRows, int valueBytesMax) throws SQLException {
+    private TransactionRun.Outcome run(SqlStatement statement, RowSink resultRows, int valueBytesMax)
+            throws SQLException {
         writer.limits().begin(valueBytesMax);
         writer.setInterruptible(true);
         try {

@@ -75,7 +75,8 @@ final class LeaderTransactions {
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         try {
-            return withWriteLock(scheduled, sql, transaction -> run(scheduled, transaction, sql, parameterSets, results));
+            return withWriteLock(
+                    scheduled, sql, transaction -> run(scheduled, transaction, sql, parameterSets, results));
         } catch (SqlFailure failure) {
             if (scheduled.ended) {
                 // wait before reporting: a constraint error may be caused by earlier transactions that are not
@@ -250,7 +251,8 @@ final class LeaderTransactions {
         writer.setGrowing(mayGrow ? writeRejection : null);
         try {
             for (List<SqlValue> parameters : parameterSets.subList(results.size(), parameterSets.size())) {
-                SqlResult result = scheduled.transcript.executeAndRecord(transaction, sql, parameters, millis.getAsLong());
+                SqlResult result =
+                        scheduled.transcript.executeAndRecord(transaction, sql, parameters, millis.getAsLong());
                 results.add(result);
                 if (traits != null && revealsRowid(traits, result, scheduled.transcript.returnsRowids())) {
                     scheduled.allowIdle(ScheduledTransaction.LONG_IDLE_NANOS);
@@ -307,7 +309,8 @@ final class LeaderTransactions {
         scheduled.ended = true;
     }
 
-    private record BatchOutcome(List<SqlResult> results, @Nullable SqlFailure failure) {}
+    private record BatchOutcome(
+            List<SqlResult> results, @Nullable SqlFailure failure) {}
 
     /** An operation that runs while the write lock is held. */
     private interface LockedOperation<T> {
@@ -329,7 +332,9 @@ final class LeaderTransactions {
             T result = null;
             SqlFailure failure = null;
             try {
-                result = fitsThisStack(scheduled, sql) ? runHere(scheduled, operation) : runOnLargeStack(scheduled, operation);
+                result = fitsThisStack(scheduled, sql)
+                        ? runHere(scheduled, operation)
+                        : runOnLargeStack(scheduled, operation);
             } catch (SqlFailure e) {
                 failure = e;
             } catch (SQLException e) {
@@ -366,12 +371,14 @@ final class LeaderTransactions {
                 && (open == null ? scheduled.transcript.allMatch(stack::isShallow) : !open.hasWrittenVirtualTable());
     }
 
-    private <T> T runHere(ScheduledTransaction scheduled, LockedOperation<T> operation) throws SqlFailure, SQLException {
+    private <T> T runHere(ScheduledTransaction scheduled, LockedOperation<T> operation)
+            throws SqlFailure, SQLException {
         replica.writer().limits().setAccount(scheduled.transcript.account());
         return operation.run(scheduled.transaction == null ? beginInGroup(scheduled) : scheduled.transaction);
     }
 
-    private <T> T runOnLargeStack(ScheduledTransaction scheduled, LockedOperation<T> operation) throws SqlFailure, SQLException {
+    private <T> T runOnLargeStack(ScheduledTransaction scheduled, LockedOperation<T> operation)
+            throws SqlFailure, SQLException {
         try {
             return LargeStack.call(() -> runHere(scheduled, operation));
         } catch (SqlFailure | SQLException | RuntimeException e) {

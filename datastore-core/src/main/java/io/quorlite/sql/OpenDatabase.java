@@ -47,7 +47,12 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler sched
         try {
             replica = SqlReplica.open(file, id, environment.threads(), failures);
         } catch (CorruptDatabaseException corruption) {
-            log.error("the SQL database {} is corrupt; moving the file to {}{}", file, file, QUARANTINE_SUFFIX, corruption);
+            log.error(
+                    "the SQL database {} is corrupt; moving the file to {}{}",
+                    file,
+                    file,
+                    QUARANTINE_SUFFIX,
+                    corruption);
             quarantine(file);
             replica = SqlReplica.open(file, id, environment.threads(), failures);
         }
@@ -71,7 +76,8 @@ record OpenDatabase(SqlReplica replica, SqlReaders readers, WriteScheduler sched
                 replica,
                 new SqlReaders(replica.database(), () -> quota.tempBytesMax(environment.applySpace())),
                 scheduler,
-                new LeaderTransactions(replica, scheduler, environment.millis(), environment.writeRejection(), failures));
+                new LeaderTransactions(
+                        replica, scheduler, environment.millis(), environment.writeRejection(), failures));
     }
 
     static boolean isQuarantined(Path file) {

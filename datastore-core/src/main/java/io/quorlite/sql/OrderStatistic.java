@@ -93,7 +93,8 @@ final class OrderStatistic extends Function.Aggregate {
     @Override
     protected void xFinal() throws SQLException {
         Arrays.sort(values, 0, count);
-        Number statistic = count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
+        Number statistic =
+                count == 0 ? null : kind == Kind.MODE ? mode() : quartile(kind == Kind.LOWER_QUARTILE ? 1 : 3);
         circumstances.release((long) values.length * Long.BYTES);
         values = NONE;
         if (statistic == null) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * This member's replica of one SQL database. It applies log entries and serves clients, and its file is open only while
  * in use. Thread-safe; the calls that deliver log entries must come from one thread, in log order.
  */
-public final class SqlDatabase implements AutoCloseable {
+public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     /** The idle time after which the file is closed. */
     static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
@@ -69,7 +69,16 @@ public final class SqlDatabase implements AutoCloseable {
                 Supplier<@Nullable WriteRejection> writeRejection,
                 Executor threads,
                 Consumer<Throwable> fatal) {
-            this(log, outcomeNanosMax, statementNanosMax, millis, seeds, writeRejection, threads, fatal, ApplySpace.UNLIMITED);
+            this(
+                    log,
+                    outcomeNanosMax,
+                    statementNanosMax,
+                    millis,
+                    seeds,
+                    writeRejection,
+                    threads,
+                    fatal,
+                    ApplySpace.UNLIMITED);
         }
     }
 
@@ -125,6 +134,7 @@ public final class SqlDatabase implements AutoCloseable {
     }
 
     /** Returns the cluster-wide database id. The id of a dropped database is never reused. */
+    @Override
     public long id() {
         return id;
     }
@@ -272,7 +282,8 @@ public final class SqlDatabase implements AutoCloseable {
         };
         ReadBarrier healthChecking = new HealthCheckingBarrier(
                 health, reads, () -> leadingTerm.await(aboutToLead, environment.outcomeNanosMax()));
-        return new SqlSession(parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
+        return new SqlSession(
+                parts.readers(), parts.leader(), healthChecking, environment.millis(), environment.seeds());
     }
 
     OpenSessions sessions() {
@@ -395,7 +406,9 @@ public final class SqlDatabase implements AutoCloseable {
 
     /** Returns whether a paused database should be reopened: the disk has more free space, or the delay after an error has passed. */
     public boolean isResumeDue() {
-        return health.isSuspended() ? health.isRetryDue() : environment.applySpace().freeBytes() >= resumeAtFreeBytes;
+        return health.isSuspended()
+                ? health.isRetryDue()
+                : environment.applySpace().freeBytes() >= resumeAtFreeBytes;
     }
 
     /**
@@ -566,7 +579,8 @@ public final class SqlDatabase implements AutoCloseable {
      * Returns the size that the file has once all committed pages are checkpointed. Does no I/O; may be called from any
      * thread.
      */
-    long committedBytes() {
+    @Override
+    public long committedBytes() {
         return committedBytes;
     }
 

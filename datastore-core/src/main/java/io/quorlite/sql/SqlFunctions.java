@@ -110,8 +110,8 @@ final class SqlFunctions implements AutoCloseable {
         long bytes = SqlStatement.textBytes(value);
         long added = repeats ? 0 : Math.max(0, count - value.codePointCount(0, value.length()));
         if (repeats
-                ? bytes > 0 && count > SqlWriter.VALUE_BYTES_MAX / bytes
-                : added > SqlWriter.VALUE_BYTES_MAX - bytes) {
+                ? bytes > 0 && count > StatementLimits.VALUE_BYTES_MAX / bytes
+                : added > StatementLimits.VALUE_BYTES_MAX - bytes) {
             throw new SqlFailure(SqlFailure.Kind.TOO_LARGE, SqliteError.TOO_BIG);
         }
         long heapBytes = COPIES * (repeats ? bytes * count : bytes + added);

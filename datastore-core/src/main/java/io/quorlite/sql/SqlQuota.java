@@ -16,7 +16,7 @@ public final class SqlQuota {
      */
     private static final long TEMP_BYTES_MAX = Long.MAX_VALUE / 2;
 
-    private final Collection<SqlDatabase> databases;
+    private final Collection<? extends Usage> databases;
     private volatile long bytes; // 0 means unlimited
 
     /**
@@ -24,7 +24,7 @@ public final class SqlQuota {
      *
      * @param databases a live view of the member's databases
      */
-    SqlQuota(Collection<SqlDatabase> databases) {
+    SqlQuota(Collection<? extends Usage> databases) {
         this.databases = databases;
     }
 
@@ -43,7 +43,7 @@ public final class SqlQuota {
 
     /** Returns the total committed size of all databases. */
     public long usedBytes() {
-        return databases.stream().mapToLong(SqlDatabase::committedBytes).sum();
+        return databases.stream().mapToLong(Usage::committedBytes).sum();
     }
 
     /** Returns the maximum size of database {@code id}: the quota minus the size of the other databases. */
@@ -52,7 +52,7 @@ public final class SqlQuota {
         if (left == 0) {
             return Long.MAX_VALUE;
         }
-        for (SqlDatabase other : databases) {
+        for (Usage other : databases) {
             left -= other.id() == id ? 0 : other.committedBytes();
         }
         return Math.max(0, left);
@@ -75,5 +75,12 @@ public final class SqlQuota {
                         + " bytes; delete rows to free space within a database, then run VACUUM to release it to"
                         + " the other databases, or raise storage.sqlQuotaBytes on each node",
                 false);
+    }
+
+    /** A database whose file counts against the quota. */
+    interface Usage {
+        long id();
+
+        long committedBytes();
     }
 }

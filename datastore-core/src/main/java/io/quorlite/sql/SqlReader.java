@@ -20,7 +20,7 @@ import org.sqlite.core.CoreStatement;
 /**
  * A read-only connection to a database, used by one client at a time. Not thread-safe, except for {@link #interrupt}.
  */
-final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCloseable {
+final class SqlReader implements StatementExecutor, AutoCloseable {
     /**
      * The bytes of result rows that are read as soon as a query starts. Most results are smaller than this, so their
      * connection can return to the pool immediately.
@@ -49,7 +49,7 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
     SqlReader(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
-        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         SqlWriter.configure(connection);
         functions = SqlFunctions.on(connection, context);
         // Override these two functions to return the client session's values. The session's writes ran on the write
@@ -89,7 +89,7 @@ final class SqlReader implements TransactionTranscript.StatementExecutor, AutoCl
      */
     private StatementTraits classify(String sql) throws SqlFailure {
         try {
-            limits.begin(SqlWriter.VALUE_BYTES_MAX);
+            limits.begin(StatementLimits.VALUE_BYTES_MAX);
             try {
                 return classifier.traits(sql);
             } finally {

@@ -234,8 +234,7 @@ final class SqlReplica implements AutoCloseable {
             throw new ClosingException();
         }
         if (diskFull) {
-            var unused =
-                    checkpointer.truncateWal(); // the rolled-back pages still take space in the WAL file
+            var unused = checkpointer.truncateWal(); // the rolled-back pages still take space in the WAL file
             throw new DiskFullException();
         }
         throw new DivergedException(id, new ResultDifference(group.sequence(), term, group.resultHash(), hash));

@@ -22,8 +22,6 @@ import org.sqlite.SQLiteLimits;
  * same effect. Not thread-safe, except for {@link #interrupt} and the methods that say so.
  */
 final class SqlWriter implements AutoCloseable {
-    /** The maximum size of one value or row, including values that functions compute. */
-    static final int VALUE_BYTES_MAX = 64 << 20;
 
     /**
      * The number of SQLite bytecode instructions between two calls of the progress handler: a few milliseconds of work.
@@ -81,7 +79,7 @@ final class SqlWriter implements AutoCloseable {
     SqlWriter(SQLiteConnection connection) throws SQLException {
         this.connection = connection;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
-        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         configure(connection);
         execute(connection, "CREATE TABLE " + INSERTED + "(x)");
         execute(connection, "CREATE TABLE " + CHANGED + "(x)");

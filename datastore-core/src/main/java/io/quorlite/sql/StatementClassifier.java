@@ -166,7 +166,7 @@ final class StatementClassifier {
                         false,
                         pragma.defersConstraints(),
                         false,
-                        SqlWriter.VALUE_BYTES_MAX);
+                        StatementLimits.VALUE_BYTES_MAX);
             case NOTHING -> StatementTraits.of(Role.NOTHING, sql);
             case SETTING -> {
                 String query = "PRAGMA " + pragma.name();
@@ -232,7 +232,7 @@ final class StatementClassifier {
                 Math.max(
                         VALUE_BYTES_MIN,
                         Math.min(
-                                SqlWriter.VALUE_BYTES_MAX,
+                                StatementLimits.VALUE_BYTES_MAX,
                                 COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
     }
 

@@ -15,9 +15,12 @@ import org.sqlite.SQLiteLimits;
  * <p>Used by the thread that uses the connection, except for the methods that {@link ResourceWatchdog} calls.
  */
 final class StatementLimits {
+    /** The maximum size of one value or row, including values that functions compute. */
+    static final int VALUE_BYTES_MAX = 64 << 20;
+
     private final SQLiteConnection connection;
     private SessionMemory.Account account = SessionMemory.unlimited();
-    private int valueBytesMax = SqlWriter.VALUE_BYTES_MAX;
+    private int valueBytesMax = VALUE_BYTES_MAX;
     private volatile LongSupplier tempBytesMax = () -> Long.MAX_VALUE;
 
     // guarded by this
@@ -62,7 +65,7 @@ final class StatementLimits {
      */
     void begin(int valueBytes) throws SQLException {
         valueBytesMax = valueBytes;
-        if (valueBytes < SqlWriter.VALUE_BYTES_MAX) {
+        if (valueBytes < VALUE_BYTES_MAX) {
             connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, valueBytes);
         }
         boolean wasWatched;
@@ -82,8 +85,8 @@ final class StatementLimits {
         synchronized (this) {
             run = null;
         }
-        if (valueBytesMax < SqlWriter.VALUE_BYTES_MAX) {
-            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
+        if (valueBytesMax < VALUE_BYTES_MAX) {
+            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
         }
     }
 
@@ -120,7 +123,7 @@ final class StatementLimits {
         if (failure != null || error.code() != SQLiteErrorCode.SQLITE_TOOBIG.code) {
             return failure;
         }
-        return valueBytesMax == SqlWriter.VALUE_BYTES_MAX
+        return valueBytesMax == VALUE_BYTES_MAX
                 ? error.failure()
                 : SqlFailure.ofStatement(
                         error.code(),

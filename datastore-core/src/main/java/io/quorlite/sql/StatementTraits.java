@@ -60,7 +60,7 @@ record StatementTraits(
 
     static StatementTraits of(Role role, String sql) {
         return new StatementTraits(
-                role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, SqlWriter.VALUE_BYTES_MAX);
+                role, sql, false, 0, false, Rowid.STAYS, false, false, false, false, StatementLimits.VALUE_BYTES_MAX);
     }
 
     /** Returns a copy of these traits with a different SQL string. */

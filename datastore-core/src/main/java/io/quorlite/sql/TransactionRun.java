@@ -78,7 +78,8 @@ final class TransactionRun {
     Outcome run(SqlStatement statement, RowSink sink) throws SQLException {
         SeededRandom numbers = SeededRandom.ofStatement(seed, statements++);
         writer.restoreSessionState(statement.sessionState());
-        writer.context().setForReplicated(groupMillis + statement.delayMillis(), numbers, statement.clockFreeFunctions());
+        writer.context()
+                .setForReplicated(groupMillis + statement.delayMillis(), numbers, statement.clockFreeFunctions());
         Outcome ended = ended(statement, new HashingRowSink(hash, sink));
         hash.ended(ended.error() == null ? 0 : ended.error().code(), ended.changes());
         return ended;

@@ -94,19 +94,6 @@ final class TransactionTranscript {
         return bytes <= BYTES_MAX;
     }
 
-    /** A connection that executes a client's statements. */
-    interface StatementExecutor {
-        StatementTraits traits(String sql) throws SqlFailure;
-
-        /**
-         * Executes a statement.
-         *
-         * @param ordinal its position in the transaction, so that a replay generates the same random numbers
-         */
-        SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long timeMillis, int ordinal)
-                throws SqlFailure;
-    }
-
     /**
      * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation, are
      * not recorded: they change nothing and would not recur in a replay.

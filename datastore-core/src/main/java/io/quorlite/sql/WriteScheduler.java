@@ -241,10 +241,12 @@ final class WriteScheduler {
      * @param monitorsHolder whether this thread also monitors the holder of the write lock: it then wakes early, and rolls the
      *     holder back if that client has been idle too long
      */
-    private void awaitSignal(ScheduledTransaction scheduled, boolean monitorsHolder, long nanosMax) throws InterruptedException {
+    private void awaitSignal(ScheduledTransaction scheduled, boolean monitorsHolder, long nanosMax)
+            throws InterruptedException {
         scheduled.monitorsLockHolder = monitorsHolder;
         try {
-            scheduled.wakeUp.awaitNanos(monitorsHolder ? Math.min(nanosMax, ScheduledTransaction.IDLE_NANOS) : nanosMax);
+            scheduled.wakeUp.awaitNanos(
+                    monitorsHolder ? Math.min(nanosMax, ScheduledTransaction.IDLE_NANOS) : nanosMax);
         } finally {
             scheduled.monitorsLockHolder = false;
         }
@@ -337,7 +339,8 @@ final class WriteScheduler {
                 fail(scheduled, failure);
             }
             if (scheduled.ended) {
-                scheduled.commitFailure = closed; // null unless writes were stopped while a rollback had released the lock
+                scheduled.commitFailure =
+                        closed; // null unless writes were stopped while a rollback had released the lock
                 scheduled.settled = closed != null || openGroup().size() == 0;
                 scheduled.baseSequence =
                         openGroup().size() == 0 ? replica.position().sequence() : ScheduledTransaction.NO_SEQUENCE;

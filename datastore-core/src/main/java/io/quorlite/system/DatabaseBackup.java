@@ -52,7 +52,8 @@ public final class DatabaseBackup {
         List<SystemRecord> kept = new ArrayList<>();
         for (SystemRecord record : records) {
             boolean isKept = record.name().startsWith(DatabaseRecord.PREFIX)
-                    && commitGroupCounts.containsKey(DatabaseRecord.decode(record).id());
+                    && commitGroupCounts.containsKey(
+                            DatabaseRecord.decode(record).id());
             if (isKept || record.name().equals(DatabaseRecord.LAST_ID)) {
                 kept.add(record);
             }

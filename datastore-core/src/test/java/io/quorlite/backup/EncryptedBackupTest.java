@@ -62,7 +62,7 @@ class EncryptedBackupTest {
         EncryptedBackup.decrypt(encrypted, decrypted, passphrase);
 
         assertThat(decrypted).hasSameBinaryContentAs(backup);
-        assertThat(BackupFile.read(encrypted)).isEqualTo(BackupFile.read(backup));
+        assertThat(BackupFiles.read(encrypted)).isEqualTo(BackupFiles.read(backup));
         String content = Files.readString(encrypted, StandardCharsets.ISO_8859_1);
         assertThat(content).startsWith("quorlite-backup encrypted 1\n").doesNotContain(SECRET, "SQLite format");
     }
@@ -103,7 +103,7 @@ class EncryptedBackupTest {
         byte[] whole = Files.readAllBytes(encrypted);
         Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
 
-        assertThatThrownBy(() -> BackupFile.read(cut)).hasMessageContaining("the file is truncated");
+        assertThatThrownBy(() -> BackupFiles.read(cut)).hasMessageContaining("the file is truncated");
     }
 
     @Test
@@ -116,7 +116,8 @@ class EncryptedBackupTest {
         List<String> names = IntStream.range(0, 1_000)
                 .mapToObj(i -> "tenant-" + new UUID(i, i))
                 .toList();
-        EncryptionHeader head = new EncryptionHeader(BackupFile.read(backup).with(names, List.of()), 1, 1, "00", "00");
+        EncryptionHeader head = new EncryptionHeader(
+                BackupMetadata.withDatabases(BackupFiles.read(backup), names, List.of()), 1, 1, "00", "00");
 
         assertThat(EncryptionHeader.read(new ByteArrayInputStream(head.bytes())))
                 .isEqualTo(head);
@@ -157,7 +158,7 @@ class EncryptedBackupTest {
     private void assertOpens(String textOfRelease02, Passphrase given) throws IOException {
         String check = EncryptionHeader.secret(textOfRelease02, "00", 1).check();
 
-        assertThat(new EncryptionHeader(BackupFile.read(backup), 1, 1, "00", check)
+        assertThat(new EncryptionHeader(BackupFiles.read(backup), 1, 1, "00", check)
                         .secret(given)
                         .check())
                 .isEqualTo(check);

@@ -45,7 +45,7 @@ class EtcdSnapshotTest {
 
         assertThat(made.revision()).isEqualTo(1);
         assertThat(made.compactRevision()).isEqualTo(-1);
-        assertThat(BackupFile.verify(backup).backup()).isEqualTo(made);
+        assertThat(BackupFiles.verify(backup).backup()).isEqualTo(made);
         Path again = temp.resolve("again.db");
         EtcdSnapshot.write(backup, again);
         assertThat(EtcdSnapshot.toBackup(again, temp.resolve("backup again.db")))
@@ -99,7 +99,7 @@ class EtcdSnapshotTest {
 
         EtcdSnapshot.toBackup(snapshot, backup);
 
-        BackupFile.verify(backup);
+        BackupFiles.verify(backup);
         assertThat(history()).extracting(KeyValue::lease).containsExactly(5L, 0L, 6L, 0L);
     }
 

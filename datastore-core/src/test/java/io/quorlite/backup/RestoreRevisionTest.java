@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreRevisionTest {
     private static final Instant CREATED = Instant.parse("2027-03-01T00:00:00Z");
-    private static final long BILLION = BackupFile.REVISIONS_SKIPPED;
+    private static final long BILLION = BackupFiles.REVISIONS_SKIPPED;
 
     private static RestoreRevision after(long seconds) {
         return new RestoreRevision(CREATED.plusSeconds(seconds), 0);

@@ -57,7 +57,8 @@ class AfterRestoreTest {
         RecordingSink beforeWrite = watch(store, restored);
         await(
                 "the end of the catch-up",
-                () -> beforeWrite.hasFailed() || store.node().hub().stats().slowWatchers() == 0);
+                () -> beforeWrite.hasFailed()
+                        || DatastoreAccess.node(store).hub().stats().slowWatchers() == 0);
         assertThat(get(store.range(Op.Range.of(KeyRange.all(), restored, 0), ReadLevel.LINEARIZABLE))
                         .count())
                 .isOne();
@@ -97,14 +98,14 @@ class AfterRestoreTest {
             long restored =
                     store.restoreCluster(backup, new RestoreOptions(true, false, false, 5_000_000), bytes -> {});
             assertThat(restored).isEqualTo(5_000_002);
-            assertThat(store.node().state().auth().isEnabled()).isTrue();
+            assertThat(DatastoreAccess.node(store).state().auth().isEnabled()).isTrue();
 
             Path before = temp.resolve("store/db/before-" + restored + ".db");
             await("the backup of the former data", () -> Files.exists(before));
             store.restoreCluster(before, false, bytes -> {});
 
-            assertThat(store.node().state().auth().isEnabled()).isFalse();
-            assertThat(store.node().state().auth().users()).isEmpty();
+            assertThat(DatastoreAccess.node(store).state().auth().isEnabled()).isFalse();
+            assertThat(DatastoreAccess.node(store).state().auth().users()).isEmpty();
         }
     }
 }

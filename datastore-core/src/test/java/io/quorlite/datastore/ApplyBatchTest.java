@@ -41,7 +41,7 @@ final class ApplyBatchTest {
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.builder(directory).build(), (settings, identity, data) -> log);
+        store = DatastoreAccess.open(DatastoreConfig.builder(directory).build(), (settings, identity, data) -> log);
         replica = Objects.requireNonNull(log.replica);
     }
 

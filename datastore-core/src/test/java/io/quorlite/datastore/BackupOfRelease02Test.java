@@ -5,7 +5,7 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
 import io.quorlite.members.Release;
@@ -62,7 +62,7 @@ class BackupOfRelease02Test {
 
         EncryptedBackup.decrypt(encrypted, decrypted, Passphrase.in(temp.resolve("passphrase")));
 
-        assertThat(BackupFile.read(encrypted).databases()).containsExactlyInAnyOrder("notes", "shop");
+        assertThat(BackupFiles.read(encrypted).databases()).containsExactlyInAnyOrder("notes", "shop");
         assertThat(decrypted).hasSameBinaryContentAs(temp.resolve("plain.db"));
     }
 

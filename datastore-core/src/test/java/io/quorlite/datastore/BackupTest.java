@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -42,7 +42,7 @@ class BackupTest {
     @BeforeEach
     void open() throws Exception {
         file = temp.resolve("a backup.db");
-        store = Datastore.open(
+        store = DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("node")).build(),
                 (settings, identity, directory) -> MemoryReplication.single());
     }
@@ -62,8 +62,8 @@ class BackupTest {
         assertThat(backup.revision()).isEqualTo(revision);
         assertThat(backup.clusterId()).isEqualTo(store.status().clusterId());
         assertThat(backup.hash()).isEqualTo(get(store.hash(revision)).hash());
-        assertThat(BackupFile.read(file)).isEqualTo(backup);
-        assertThat(BackupFile.verify(file).backup()).isEqualTo(backup);
+        assertThat(BackupFiles.read(file)).isEqualTo(backup);
+        assertThat(BackupFiles.verify(file).backup()).isEqualTo(backup);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + file)) {
@@ -72,7 +72,7 @@ class BackupTest {
                     .isEqualTo(Long.toString(revision));
             assertThat(text(database, "SELECT count(*) FROM history")).isEqualTo("2");
         }
-        assertThat(BackupFile.verify(file).backup()).as("after it was read").isEqualTo(backup);
+        assertThat(BackupFiles.verify(file).backup()).as("after it was read").isEqualTo(backup);
         assertThat(list(temp)).containsExactly(file, temp.resolve("node"));
         assertThat(list(temp.resolve("node/staging"))).isEmpty();
     }
@@ -140,7 +140,7 @@ class BackupTest {
             changed.write(value ^ 4);
         }
 
-        assertThatThrownBy(() -> BackupFile.verify(file)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupFiles.verify(file)).isInstanceOf(DamagedBackupException.class);
     }
 
     @ParameterizedTest
@@ -153,7 +153,7 @@ class BackupTest {
             changed.setLength(changed.length() - missing);
         }
 
-        assertThatThrownBy(() -> BackupFile.read(file))
+        assertThatThrownBy(() -> BackupFiles.read(file))
                 .isInstanceOf(DamagedBackupException.class)
                 .hasMessageContaining("the file is truncated");
     }
@@ -161,8 +161,8 @@ class BackupTest {
     @Test
     void verifyRejectsFileThatIsNotABackup() throws Exception {
         Files.writeString(file, "");
-        assertThatThrownBy(() -> BackupFile.verify(file)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupFiles.verify(file)).isInstanceOf(DamagedBackupException.class);
         Files.writeString(file, "x".repeat(10_000));
-        assertThatThrownBy(() -> BackupFile.verify(file)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupFiles.verify(file)).isInstanceOf(DamagedBackupException.class);
     }
 }

@@ -63,7 +63,7 @@ class ChangeCountTest {
     @Test
     void rejectsTransactionWithMoreChangesThanOneRevisionHolds(@TempDir Path directory) throws IOException {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = Datastore.open(
+        try (Datastore store = DatastoreAccess.open(
                 DatastoreConfig.builder(directory).build(),
                 (settings, identity, data) -> log,
                 Disks.unlimited(

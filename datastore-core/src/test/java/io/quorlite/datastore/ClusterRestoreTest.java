@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.mvcc.Bytes;
@@ -79,7 +79,7 @@ class ClusterRestoreTest {
 
             long restored = asked.restoreCluster(file, false, bytes -> {});
 
-            assertThat(restored).isGreaterThanOrEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
+            assertThat(restored).isGreaterThanOrEqualTo(revision + BackupFiles.REVISIONS_SKIPPED);
             assertThat(put(asked, "after", "1")).isEqualTo(restored + 1);
             List<WatchMessage> told =
                     sink.await(all -> all.stream().anyMatch(WatchMessage.Compacted.class::isInstance));
@@ -114,7 +114,7 @@ class ClusterRestoreTest {
         for (int member = 0; member < LoopbackCluster.SIZE; member++) {
             Path former = temp.resolve("n" + member).resolve("db").resolve("before-" + restored + ".db");
             await("a backup of what was there", () -> Files.exists(former));
-            BackupFile.verify(former);
+            BackupFiles.verify(former);
         }
         Path former = temp.resolve("n2").resolve("db").resolve("before-" + restored + ".db");
         long again = asked.restoreCluster(former, false, bytes -> {});
@@ -215,7 +215,7 @@ class ClusterRestoreTest {
         Datastore asked = cluster.member(0);
         put(asked, "ours", "1");
 
-        RestorePlan plan = asked.planRestore(BackupFile.facts(other));
+        RestorePlan plan = asked.planRestore(BackupFiles.facts(other));
         assertThat(plan.sameCluster()).isFalse();
         assertThat(plan.currentKeys()).isEqualTo(1);
         assertThat(plan.silent()).isEmpty();

@@ -58,7 +58,7 @@ class DatabasesTest {
             assertThat(databases.names()).containsExactly("App", "app");
             run(store, "app", "CREATE TABLE t(a)");
             assertThat(get(databases.drop("app"))).isTrue();
-            assertThat(databases.database("app")).isNull();
+            assertThat(DatastoreAccess.database(store, "app")).isNull();
 
             get(databases.create("app"));
             run(store, "app", "CREATE TABLE t(b)");
@@ -84,10 +84,10 @@ class DatabasesTest {
         try (Datastore store =
                 Datastore.open(DatastoreConfig.builder(temp.resolve("one")).build())) {
             List<SystemTxn.Change> made = new ArrayList<>();
-            for (int id = 1; id <= Databases.COUNT_MAX; id++) {
+            for (int id = 1; id <= DatabaseCatalog.COUNT_MAX; id++) {
                 DatabaseRecord record = new DatabaseRecord("tenant-" + id, id);
                 made.add(new SystemTxn.Change(DatabaseRecord.recordOf(record.name()), record.value()));
-                if (made.size() == SystemTxn.CHANGES_MAX || id == Databases.COUNT_MAX) {
+                if (made.size() == SystemTxn.CHANGES_MAX || id == DatabaseCatalog.COUNT_MAX) {
                     get(store.system().commit(new SystemTxn(List.of(), made)));
                     made.clear();
                 }
@@ -136,7 +136,8 @@ class DatabasesTest {
                 CompletableFuture<Void> other = first.create(name);
                 LockSupport.parkNanos(i * 100_000L); // the race needs one create to start shortly after the other
 
-                boolean open = get(second.create(name).thenApply(created -> second.database(name) != null));
+                boolean open = get(second.create(name)
+                        .thenApply(created -> DatastoreAccess.database(cluster.member(1), name) != null));
 
                 assertThat(open).as(name).isTrue();
                 get(other);
@@ -222,7 +223,7 @@ class DatabasesTest {
             threads.shutdown();
             cluster.start(closed);
             for (Datastore store : cluster.members()) {
-                await("the database", () -> store.databases().database("app") != null);
+                await("the database", () -> DatastoreAccess.database(store, "app") != null);
                 assertThat(value(store, "app", "SELECT count(*) FROM t")).isEqualTo((long) clients * rowsEach);
             }
         }

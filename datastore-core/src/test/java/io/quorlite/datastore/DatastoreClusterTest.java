@@ -85,7 +85,8 @@ class DatastoreClusterTest {
 
             // A member of an earlier version asks the leader for the keys, too.
             byte[] question = new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, lease.id()).encode();
-            assertThatThrownBy(() -> get(follower.node().replication().askLeader(question)))
+            assertThatThrownBy(() ->
+                            get(DatastoreAccess.node(follower).replication().askLeader(question)))
                     .cause()
                     .isInstanceOfSatisfying(
                             ReplicationException.class,
@@ -256,7 +257,7 @@ class DatastoreClusterTest {
             int failed = cluster.leader();
             CompletableFuture<Void> terminated = cluster.member(failed).terminated();
 
-            cluster.member(failed).node().replica().fatal(new IOException("injected"));
+            DatastoreAccess.node(cluster.member(failed)).replica().fatal(new IOException("injected"));
 
             assertThat(terminated).isCompletedExceptionally();
             await("another leader", () -> cluster.leader() != failed);

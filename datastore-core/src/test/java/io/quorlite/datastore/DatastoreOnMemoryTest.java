@@ -50,7 +50,7 @@ class DatastoreOnMemoryTest {
     }
 
     private static Datastore open(DatastoreConfig.Builder config) throws Exception {
-        return Datastore.open(config.build(), (settings, identity, directory) -> MemoryReplication.single());
+        return DatastoreAccess.open(config.build(), (settings, identity, directory) -> MemoryReplication.single());
     }
 
     @Test
@@ -452,7 +452,7 @@ class DatastoreOnMemoryTest {
         DatastoreConfig config = DatastoreConfig.builder(temp)
                 .requestTimeout(Duration.ofMillis(300))
                 .build();
-        store = Datastore.open(config, (settings, identity, directory) -> log[0] = group.member(1));
+        store = DatastoreAccess.open(config, (settings, identity, directory) -> log[0] = group.member(1));
         put("a", "1");
         group.depose();
 

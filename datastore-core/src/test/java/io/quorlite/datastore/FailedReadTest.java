@@ -58,7 +58,7 @@ class FailedReadTest {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp))) {
             put(store, "a", "1");
             put(store, "a", "2");
-            store.node().state().persist();
+            DatastoreAccess.node(store).state().persist();
             try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + temp.resolve("db/quorlite.db"));
                     Statement statement = connection.createStatement()) {
                 statement.executeUpdate("DELETE FROM history WHERE revision = " + Revision.firstOf(2));

@@ -11,7 +11,6 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -42,13 +41,14 @@ class FollowerSessionTest extends SessionContract {
     @Override
     protected SessionSource database() throws Exception {
         String name = "test" + ++count;
-        Databases databases = cluster.member(cluster.follower()).databases();
+        Datastore store = cluster.member(cluster.follower());
+        Databases databases = store.databases();
         get(databases.create(name));
-        await("the database", () -> databases.database(name) != null);
+        await("the database", () -> DatastoreAccess.database(store, name) != null);
         return new SessionSource() {
             @Override
             public Session open() throws SessionException {
-                return databases.session(Objects.requireNonNull(databases.database(name)));
+                return databases.source(name, false).open();
             }
 
             @Override

@@ -51,7 +51,7 @@ class FormerMembersTest {
             DatastoreConfig config = DatastoreConfig.builder(temp.resolve("n" + id))
                     .name("n" + id)
                     .build();
-            Datastore store = Datastore.open(config, (settings, identity, directory) -> group.member(memberId));
+            Datastore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(memberId));
             running.add(store);
             store.membership().clearWithMember(former -> keysOf(store.system(), former));
         }
@@ -97,7 +97,7 @@ class FormerMembersTest {
         String disk = "disk-full/0000000000000009";
         get(member(1).system().commit(SystemTxn.put(disk, Bytes.utf8("full"))));
 
-        assertThat(member(1).node().health().fullDisks().leftOf(Set.of(2L, 9L)))
+        assertThat(DatastoreAccess.node(member(1)).health().fullDisks().leftOf(Set.of(2L, 9L)))
                 .containsExactly(new Change(disk, null));
     }
 
@@ -116,7 +116,7 @@ class FormerMembersTest {
     void newLeaderFinishesInterruptedCleanup() throws Exception {
         await("all that n2 has yet to apply", () -> hasAnything(member(2), 3));
         // Simulate a leader that fails in mid-removal: the membership has changed, but the records have not.
-        get(member(1).node().replication().changeMember(new MemberChange.Remove(3)));
+        get(DatastoreAccess.node(member(1)).replication().changeMember(new MemberChange.Remove(3)));
         group.elect(2);
 
         await("the end of what n3 had", () -> !hasAnything(member(2), 3));

@@ -61,7 +61,7 @@ class FullDiskTest {
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(
+        store = DatastoreAccess.open(
                 DatastoreConfig.inDirectory(temp),
                 (settings, identity, directory) -> MemoryReplication.single(),
                 Disks.on(volume));
@@ -130,7 +130,7 @@ class FullDiskTest {
         LoopbackCluster.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
         CompletableFuture<Void> terminated = store.terminated();
 
-        store.node().replica().fatal(new IOException("No space left on device"));
+        DatastoreAccess.node(store).replica().fatal(new IOException("No space left on device"));
 
         try {
             terminated.get();

@@ -52,7 +52,7 @@ class FullDisksTest {
         LoopbackCluster cluster = new LoopbackCluster(temp, config -> {});
         for (int i = 0; i < LoopbackCluster.SIZE; i++) {
             volumes.add(new FakeVolume());
-            stores.add(Datastore.open(cluster.config(i).build(), RaftLog::create, Disks.on(volumes.get(i))));
+            stores.add(DatastoreAccess.open(cluster.config(i).build(), RaftLog::create, Disks.on(volumes.get(i))));
         }
         for (Datastore store : stores) {
             LoopbackCluster.await("a leader that all follow", () -> {
@@ -106,7 +106,7 @@ class FullDisksTest {
 
         LoopbackCluster.await(
                 "the news at the one with room",
-                () -> stores.get(0).node().health().fullDisks().isQuorumFull());
+                () -> DatastoreAccess.node(stores.get(0)).health().fullDisks().isQuorumFull());
         assertThat(FailureKinds.kindOf(stores.get(0).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
         assertThat(stores.get(0).status().alarms()).containsExactly("NOSPACE disk");
         assertThat(LoopbackCluster.get(stores.get(0).delete(new Op.DeleteRange(KeyRange.all(), false)))
@@ -116,7 +116,7 @@ class FullDisksTest {
         fill(1, PLENTY, Room.ENOUGH);
         LoopbackCluster.await(
                 "the news of room",
-                () -> !stores.get(0).node().health().fullDisks().isQuorumFull());
+                () -> !DatastoreAccess.node(stores.get(0)).health().fullDisks().isQuorumFull());
         LoopbackCluster.put(stores.get(0), "b", "2");
     }
 

@@ -114,7 +114,7 @@ class InterruptedCloseTest {
             return String.valueOf(failure.getMessage());
         });
 
-        store.node().replication().propose(new byte[] {99, 1, 2}, new ProposalListener() {
+        DatastoreAccess.node(store).replication().propose(new byte[] {99, 1, 2}, new ProposalListener() {
             @Override
             public void sent(long term) {}
 
@@ -131,7 +131,7 @@ class InterruptedCloseTest {
     }
 
     private Datastore open(GatedDisk disk) throws IOException {
-        return Datastore.open(
+        return DatastoreAccess.open(
                 DatastoreConfig.inDirectory(directory),
                 (config, identity, data) ->
                         disk.log(RaftConfig.builder(data.raft(), identity.clusterId(), identity.self())

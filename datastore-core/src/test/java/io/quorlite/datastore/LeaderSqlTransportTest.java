@@ -27,11 +27,11 @@ class LeaderSqlTransportTest {
     @Test
     void commitOnClosedMemberFailsWithKnownOutcome() throws Exception {
         MemoryReplication replication = MemoryReplication.single();
-        Datastore store =
-                Datastore.open(DatastoreConfig.builder(temp).build(), (config, identity, directory) -> replication);
+        Datastore store = DatastoreAccess.open(
+                DatastoreConfig.builder(temp).build(), (config, identity, directory) -> replication);
         LoopbackCluster.get(store.databases().create("app"));
         String id = Long.toHexString(
-                Objects.requireNonNull(store.databases().database("app")).id());
+                Objects.requireNonNull(DatastoreAccess.database(store, "app")).id());
         try (Session session =
                 new RemoteSession(new LeaderSqlTransport(replication, 1, Duration.ofSeconds(5)), id, false)) {
             session.execute(Request.of("CREATE TABLE t(a)"));

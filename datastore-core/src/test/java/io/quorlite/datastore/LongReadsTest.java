@@ -46,7 +46,7 @@ class LongReadsTest {
     @BeforeEach
     void open() throws Exception {
         MemberEnvironment real = MemberEnvironment.REAL;
-        store = Datastore.open(
+        store = DatastoreAccess.open(
                 DatastoreConfig.builder(directory)
                         .readThreads(READ_THREADS)
                         .operationsMax(KEYS)
@@ -161,7 +161,7 @@ class LongReadsTest {
         CountDownLatch reading = new CountDownLatch(2);
         for (int i = 0; i < 2; i++) {
             longOnes.add(CompletableFuture.supplyAsync(
-                    () -> store.node()
+                    () -> DatastoreAccess.node(store)
                             .state()
                             .use(opened -> opened.history(
                                     2,

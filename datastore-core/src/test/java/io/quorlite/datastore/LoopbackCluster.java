@@ -123,9 +123,15 @@ final class LoopbackCluster implements AutoCloseable {
     void awaitCompared() throws Exception {
         await("members that were compared", () -> {
             put(member(leader()), "compared", "");
-            running.values().forEach(store -> store.node().integrity().check().tick());
+            running.values()
+                    .forEach(store ->
+                            DatastoreAccess.node(store).integrity().check().tick());
             return running.values().stream()
-                    .map(store -> store.node().integrity().trail().hashes().comparedWith())
+                    .map(store -> DatastoreAccess.node(store)
+                            .integrity()
+                            .trail()
+                            .hashes()
+                            .comparedWith())
                     .allMatch(members -> members.size() == SIZE);
         });
     }

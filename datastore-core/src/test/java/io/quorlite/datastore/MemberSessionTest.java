@@ -77,9 +77,8 @@ class MemberSessionTest {
     }
 
     private static Session session(Datastore store) throws Exception {
-        Databases databases = store.databases();
-        await("the database", () -> databases.database("app") != null);
-        return databases.session(Objects.requireNonNull(databases.database("app")));
+        await("the database", () -> DatastoreAccess.database(store, "app") != null);
+        return store.databases().source("app", false).open();
     }
 
     private Void work(Datastore store, String name) throws Exception {

@@ -44,7 +44,7 @@ class MixedHeapsTest {
         MemberEnvironment real = MemberEnvironment.REAL;
         for (int i = 0; i < LoopbackCluster.SIZE; i++) {
             HeapLimits heap = i == 0 ? SMALL : new HeapLimits(1 << 30);
-            stores.add(Datastore.open(
+            stores.add(DatastoreAccess.open(
                     cluster.config(i).build(),
                     RaftLog::create,
                     new MemberEnvironment(
@@ -56,7 +56,11 @@ class MixedHeapsTest {
                 () -> putHundredKeys(large) && large.indexMemory().usedBytes() > SMALL.indexWarningBytes());
         LoopbackCluster.await(
                 "the small member's report",
-                () -> large.node().health().alarms().smallestTightHeap().isPresent());
+                () -> DatastoreAccess.node(large)
+                        .health()
+                        .alarms()
+                        .smallestTightHeap()
+                        .isPresent());
 
         LoopbackCluster.await(
                 "a rejected write",

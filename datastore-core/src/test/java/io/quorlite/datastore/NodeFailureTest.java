@@ -121,7 +121,7 @@ class NodeFailureTest {
             }
             LoopbackCluster.get(source.grantLease(7, 60));
             hash = LoopbackCluster.get(source.hash(0));
-            source.node().replica().copyTo(copy);
+            DatastoreAccess.node(source).replica().copyTo(copy);
         }
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open(log)) {
@@ -132,7 +132,7 @@ class NodeFailureTest {
             // The write may be in the snapshot, and no later entry would reveal that.
             assertThat(FailureKinds.kindOf(sent)).isEqualTo(Kind.OUTCOME_UNKNOWN);
             assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
-            assertThat(store.node().state().leases().exists(7)).isTrue();
+            assertThat(DatastoreAccess.node(store).state().leases().exists(7)).isTrue();
             assertThat(replica(log).appliedIndex()).isEqualTo(store.status().appliedIndex());
         }
     }
@@ -172,18 +172,18 @@ class NodeFailureTest {
 
         try (Datastore store = openOnMemory(dir)) {
             assertThat(store.status().alarms()).isEmpty();
-            assertThatThrownBy(() -> store.node().replica().copyTo(temp.resolve("copy.db")))
+            assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy.db")))
                     .isInstanceOf(CorruptDatabaseException.class);
             assertThat(store.status().alarms()).contains("CORRUPT");
         }
     }
 
     private Datastore open(Replication log) throws IOException {
-        return Datastore.open(configIn(temp.resolve("scripted")), (config, identity, directory) -> log);
+        return DatastoreAccess.open(configIn(temp.resolve("scripted")), (config, identity, directory) -> log);
     }
 
     private static Datastore openOnMemory(Path dir) throws IOException {
-        return Datastore.open(configIn(dir), (config, identity, directory) -> MemoryReplication.single());
+        return DatastoreAccess.open(configIn(dir), (config, identity, directory) -> MemoryReplication.single());
     }
 
     private static Replica replica(ScriptedReplication log) {

@@ -5,7 +5,7 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.replication.memory.MemoryReplication;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -47,7 +47,7 @@ class PreRestoreDataTest {
                 },
                 real.stores(),
                 real.volumes());
-        try (Datastore store = Datastore.open(
+        try (Datastore store = DatastoreAccess.open(
                 DatastoreConfig.inDirectory(temp.resolve("node")),
                 (settings, identity, directory) -> MemoryReplication.single(),
                 surroundings)) {
@@ -62,7 +62,7 @@ class PreRestoreDataTest {
             assertThat(former).doesNotExist();
             assertThat(steps.waiting).hasSize(1);
             steps.runAll();
-            BackupFile.verify(former);
+            BackupFiles.verify(former);
         }
     }
 
@@ -79,7 +79,7 @@ class PreRestoreDataTest {
         try (Datastore store = Datastore.open(config)) {
             Path backup = temp.resolve("node/db/before-1000000002.db");
             await("the backup of it", () -> Files.exists(backup));
-            assertThat(BackupFile.verify(backup).backup().revision()).isEqualTo(store.revision());
+            assertThat(BackupFiles.verify(backup).backup().revision()).isEqualTo(store.revision());
         }
     }
 

@@ -45,13 +45,13 @@ class RebuildStepsTest {
         ScriptedFollower log = new ScriptedFollower(true);
         Path copy = temp.resolve("copy.db");
         try (Datastore store = open("d", log)) {
-            store.node().replica().copyTo(copy);
+            DatastoreAccess.node(store).replica().copyTo(copy);
             for (int i = 0; i < Proposer.IN_FLIGHT_MAX; i++) {
                 store.put(put("sent"));
             }
             CompletableFuture<OpResult.Put> waiting = store.put(put("waiting"));
 
-            store.node().integrity().readFailed(DAMAGE);
+            DatastoreAccess.node(store).integrity().readFailed(DAMAGE);
             await("what waited, in the log", () -> log.sent.size() > Proposer.IN_FLIGHT_MAX);
             log.sent.forEach(sent -> sent.listener().sent(1));
             log.asked.get(30, TimeUnit.SECONDS).install(copy);
@@ -82,10 +82,10 @@ class RebuildStepsTest {
     @Test
     void divergedMemberRefusesToSendSnapshot() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
-            HashTrail trail = store.node().integrity().trail();
+            HashTrail trail = DatastoreAccess.node(store).integrity().trail();
             assertThat(trail.markDiverged(trail.generation())).isTrue();
 
-            assertThatThrownBy(() -> store.node().replica().copyTo(temp.resolve("copy.db")))
+            assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy.db")))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("the members' data has diverged");
         }
@@ -94,24 +94,25 @@ class RebuildStepsTest {
     @Test
     void verdictOnReplacedDatabaseDoesNotAffectNewOne() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(true))) {
-            Integrity integrity = store.node().integrity();
+            Integrity integrity = DatastoreAccess.node(store).integrity();
             assertThat(integrity.trail().markDiverged(integrity.trail().generation()))
                     .isTrue();
             integrity.replaced();
 
             integrity.replaceDiverged();
 
-            assertThat(store.node().state().outOfService()).isNull();
-            assertThat(store.node().state().divergedMarker().isSet()).isFalse();
+            assertThat(DatastoreAccess.node(store).state().outOfService()).isNull();
+            assertThat(DatastoreAccess.node(store).state().divergedMarker().isSet())
+                    .isFalse();
         }
     }
 
     @Test
     void onlyVoterWithLearnerKeepsServingAfterCorruptRead() throws Exception {
         try (Datastore store = open("d", new ScriptedFollower(false))) {
-            store.node().integrity().readFailed(DAMAGE);
+            DatastoreAccess.node(store).integrity().readFailed(DAMAGE);
 
-            assertThat(store.node().state().outOfService()).isNull();
+            assertThat(DatastoreAccess.node(store).state().outOfService()).isNull();
             assertThat(store.terminated()).isNotDone();
         }
     }
@@ -123,13 +124,13 @@ class RebuildStepsTest {
         ScriptedReplication further = new ScriptedReplication();
         try (Datastore store = open("further", further)) {
             replica(further).apply(List.of(entry(1, 1), entry(2, 5)));
-            store.node().replica().copyTo(copy);
+            DatastoreAccess.node(store).replica().copyTo(copy);
         }
         ScriptedReplication log = new ScriptedReplication();
         try (Datastore store = open("d", log)) {
             replica(log).apply(List.of(entry(1, 1)));
-            StoreState state = store.node().state();
-            state.takeOutOfService(Rebuild.outOfService());
+            StoreState state = DatastoreAccess.node(store).state();
+            state.takeOutOfService(ExceptionMapper.outOfService());
 
             state.replaceCorrupt(copy, 1);
 
@@ -177,7 +178,7 @@ class RebuildStepsTest {
 
     private Datastore open(String name, Replication log) throws IOException {
         Member self = new Member(0, "default", new PeerAddress("127.0.0.1", 2380), false);
-        return Datastore.open(
+        return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve(name))
                         .peers(List.of(self))
                         .peerAdvertise(self.peerAddress())

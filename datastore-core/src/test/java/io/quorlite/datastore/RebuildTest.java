@@ -96,7 +96,7 @@ class RebuildTest {
         }
         RecordingSink sink = new RecordingSink();
         store.watch(sink);
-        store.node().state().persist();
+        DatastoreAccess.node(store).state().persist();
         Writers writers = new Writers(cluster, 4);
         writers.awaitAcknowledged(50); // this also evicts the readers' cached data
         flip(temp.resolve("n" + victim + "/db/quorlite.db"), needle);
@@ -143,32 +143,35 @@ class RebuildTest {
 
     private static void divergeUnderLoad(int victim) throws Exception {
         Datastore store = cluster.member(victim);
-        long rebuilt = store.node().integrity().rebuilds();
+        long rebuilt = DatastoreAccess.node(store).integrity().rebuilds();
         Writers writers = new Writers(cluster, 4);
         writers.awaitAcknowledged(50);
         get(store.compact(store.revision(), true));
-        cluster.members().forEach(member -> member.node().integrity().replaced()); // as after a restart
+        cluster.members()
+                .forEach(member -> DatastoreAccess.node(member).integrity().replaced()); // as after a restart
         cluster.awaitCompared();
 
-        store.node().state().write(RebuildTest::diverge);
+        DatastoreAccess.node(store).state().write(RebuildTest::diverge);
         awaitRebuilt(victim);
 
         writers.awaitAcknowledged(50);
         requireAll(writers.stop(), writers.failed());
-        assertThat(store.node().integrity().rebuilds()).isEqualTo(rebuilt + 1);
+        assertThat(DatastoreAccess.node(store).integrity().rebuilds()).isEqualTo(rebuilt + 1);
         assertNoMemberDiverged();
     }
 
     private static void assertNoMemberDiverged() {
         assertThat(cluster.members())
-                .noneMatch(member -> member.node().state().leases().exists(NEVER_GRANTED));
+                .noneMatch(
+                        member -> DatastoreAccess.node(member).state().leases().exists(NEVER_GRANTED));
     }
 
     @Test
     void memberMarkedAsDivergedIsRebuiltAfterRestart() throws Exception {
         int victim = cluster.follower();
         Path database = temp.resolve("n" + victim + "/db/quorlite.db");
-        DivergedMarker mark = cluster.member(victim).node().state().divergedMarker();
+        DivergedMarker mark =
+                DatastoreAccess.node(cluster.member(victim)).state().divergedMarker();
         cluster.stop(victim);
         change(database);
         mark.set();
@@ -264,8 +267,8 @@ class RebuildTest {
     /** Runs the members' periodic scrub and hash check immediately. */
     private static void tick(List<Datastore> members) {
         for (Datastore member : members) {
-            member.node().integrity().scrub().scheduleSlice();
-            member.node().integrity().check().tick();
+            DatastoreAccess.node(member).integrity().scrub().scheduleSlice();
+            DatastoreAccess.node(member).integrity().check().tick();
         }
     }
 
@@ -294,7 +297,8 @@ class RebuildTest {
         await(
                 "equal running hashes",
                 () -> cluster.members().stream()
-                                .map(store -> store.node().state().position())
+                                .map(store ->
+                                        DatastoreAccess.node(store).state().position())
                                 .map(position -> position.appliedIndex() + " " + position.stateHash())
                                 .distinct()
                                 .count()
@@ -358,7 +362,7 @@ class RebuildTest {
             cluster.stop(member);
         }
         // The healthy member forgets the hash of the others' last entry, as it does after some more entries.
-        cluster.member(healthy).node().integrity().trail().restart(1, 0);
+        DatastoreAccess.node(cluster.member(healthy)).integrity().trail().restart(1, 0);
         List<CompletableFuture<Datastore>> starts = new ArrayList<>();
         for (int member : corrupt) {
             flip(temp.resolve("n" + member + "/db/quorlite.db"), key);
@@ -366,7 +370,7 @@ class RebuildTest {
         }
 
         for (CompletableFuture<Datastore> start : starts) {
-            assertThat(get(start).node().state().isCorrupt()).isFalse();
+            assertThat(DatastoreAccess.node(get(start)).state().isCorrupt()).isFalse();
         }
         cluster.awaitEqual();
     }

@@ -5,7 +5,7 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.directory.StoppedDirectory;
@@ -72,12 +72,12 @@ class RestoreTest {
 
         assertThat(keys(restored)).isEqualTo(keys);
         long first = restored.revision();
-        assertThat(first).isGreaterThanOrEqualTo(revision + BackupFile.REVISIONS_SKIPPED);
+        assertThat(first).isGreaterThanOrEqualTo(revision + BackupFiles.REVISIONS_SKIPPED);
         assertThat(put(restored, "after", "1")).isEqualTo(first + 1);
         assertThat(get(restored.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
         get(restored.revokeLease(7));
         assertThat(keys(restored)).extracting(kv -> kv.key().toString()).hasSize(2);
-        BackupFile.verify(file); // the backup is still usable
+        BackupFiles.verify(file); // the backup is still usable
     }
 
     @Test
@@ -172,7 +172,7 @@ class RestoreTest {
                 seen);
         Datastore second = cluster.start("second");
 
-        assertThat(second.revision()).isGreaterThan(Math.max(seen, revision + BackupFile.REVISIONS_SKIPPED));
+        assertThat(second.revision()).isGreaterThan(Math.max(seen, revision + BackupFiles.REVISIONS_SKIPPED));
         assertThat(FailureKinds.kindOf(second.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
                 .isEqualTo(Kind.COMPACTED);
     }

@@ -82,7 +82,7 @@ class RolesClusterTest {
     }
 
     private static void kill(GrowingCluster cluster, String name) {
-        cluster.member(name).node().replica().fatal(new IOException("killed by the test"));
+        DatastoreAccess.node(cluster.member(name)).replica().fatal(new IOException("killed by the test"));
         cluster.stop(name);
     }
 

@@ -42,7 +42,7 @@ class RolesOnMemoryTest {
                 .name("n" + id)
                 .roleTargets(new RoleTargets(3, 1))
                 .build();
-        Datastore store = Datastore.open(config, (settings, identity, directory) -> group.member(id));
+        Datastore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(id));
         running.put(id, store);
         return store;
     }

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -44,7 +44,7 @@ record SimulatedBackup(Bytes content, List<KeyValue> keys) {
         }
         return new SimulatedBackup(
                 Bytes.wrap(Arrays.copyOf(
-                        Files.readAllBytes(file), (int) BackupFile.facts(file).bytes())),
+                        Files.readAllBytes(file), (int) BackupFiles.facts(file).bytes())),
                 keys);
     }
 }

@@ -143,9 +143,9 @@ final class SimulatedMember {
         heaps.put(processRun(), heap);
         MemberEnvironment surroundings =
                 Disks.unlimited(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
-        Datastore opened = Datastore.open(config.build(), (settings, identity, data) -> network, surroundings);
+        Datastore opened = DatastoreAccess.open(config.build(), (settings, identity, data) -> network, surroundings);
         store = opened;
-        long applied = opened.node().state().position().appliedIndex();
+        long applied = DatastoreAccess.node(opened).state().position().appliedIndex();
         simulation.trace(() -> name() + " starts at " + applied);
         if (applied < persistedIndex) {
             cluster.breach("durability: " + name() + " starts at " + applied + ", had persisted " + persistedIndex);

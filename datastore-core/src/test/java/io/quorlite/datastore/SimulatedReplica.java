@@ -72,7 +72,7 @@ final class SimulatedReplica implements Replica {
                 .reached(
                         member.name(),
                         appliedIndex(),
-                        member.store().node().state().position());
+                        DatastoreAccess.node(member.store()).state().position());
         cluster.simulation().trace(() -> member.name() + " applied " + appliedIndex());
     }
 

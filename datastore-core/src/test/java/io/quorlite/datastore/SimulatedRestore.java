@@ -62,8 +62,7 @@ final class SimulatedRestore {
         if (!cluster.running().isEmpty()) {
             SimulatedMember member = simulation.pick(cluster.running());
             simulation.trace(() -> "restore step " + step + " at " + member.name());
-            var unused = member.store()
-                    .node()
+            var unused = DatastoreAccess.node(member.store())
                     .log()
                     .proposer()
                     .propose(steps.get(step))

@@ -50,7 +50,7 @@ final class SimulatedSqlClients {
     private void write(SimulatedMember member) {
         String name = simulation.pick(NAMES);
         Databases databases = member.store().databases();
-        SqlDatabase database = databases.database(name);
+        SqlDatabase database = DatastoreAccess.database(member.store(), name);
         if (!member.store().version().isAtLeast(0, 2)) {
             return;
         }
@@ -112,7 +112,7 @@ final class SimulatedSqlClients {
         TreeMap<Long, List<String>> rows = new TreeMap<>();
         Databases databases = member.store().databases();
         for (String name : databases.names()) {
-            @Nullable SqlDatabase database = databases.database(name);
+            @Nullable SqlDatabase database = DatastoreAccess.database(member.store(), name);
             if (database == null || database.needsSnapshot()) {
                 breaches.add("sql: " + member.name() + " does not have " + name);
             } else {

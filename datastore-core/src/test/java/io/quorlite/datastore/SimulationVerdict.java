@@ -364,8 +364,7 @@ final class SimulationVerdict {
             return;
         }
         List<KeyValue> content = new ArrayList<>();
-        member.store()
-                .node()
+        DatastoreAccess.node(member.store())
                 .state()
                 .use(store -> store.read(keys -> {
                     keys.scan(io.quorlite.mvcc.KeyRange.all(), keys.currentRevision(), true, kv -> content.add(kv));

@@ -5,7 +5,7 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.command.Command;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.mvcc.Bytes;
@@ -42,7 +42,7 @@ class SmallHeapTest {
 
     private Datastore open() throws IOException {
         MemberEnvironment real = MemberEnvironment.REAL;
-        return Datastore.open(
+        return DatastoreAccess.open(
                 DatastoreConfig.inDirectory(temp.resolve("small")),
                 RaftLog::create,
                 new MemberEnvironment(
@@ -101,7 +101,7 @@ class SmallHeapTest {
     void rejectsWriteThatWouldScanDatabaseThousandsOfTimes() throws Exception {
         try (Datastore store = open()) {
             putLargeValues(store);
-            store.node().state().save(); // the database's size counts saved rows
+            DatastoreAccess.node(store).state().save(); // the database's size counts saved rows
             Compare scan =
                     new Compare(KeyRange.all(), Compare.Target.VALUE, Compare.Relation.NOT_EQUAL, 0, Bytes.EMPTY);
             Op scans = new Op.Nested(new Txn(Collections.nCopies(60, scan), List.of(), List.of()));
@@ -123,7 +123,7 @@ class SmallHeapTest {
             putLargeValues(store);
             Txn txn = txn(List.of(ALL, new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("large")), true), putOf("a")));
 
-            Outcome outcome = get(store.node().log().proposer().propose(new Command.Write(txn)));
+            Outcome outcome = get(DatastoreAccess.node(store).log().proposer().propose(new Command.Write(txn)));
 
             assertThat(outcome).isEqualTo(new Outcome.ResultDropped(store.revision(), true));
             assertThat(get(store.range(ALL, ReadLevel.LINEARIZABLE)).kvs())
@@ -156,7 +156,7 @@ class SmallHeapTest {
             assertThat(full).isLessThan(HEAP.indexBytes());
             store.backup(temp.resolve("full.db"));
         }
-        assertThat(BackupFile.facts(temp.resolve("full.db")).indexBytes()).isEqualTo(full);
+        assertThat(BackupFiles.facts(temp.resolve("full.db")).indexBytes()).isEqualTo(full);
         try (Datastore store = open()) {
             assertThat(store.indexMemory().usedBytes()).isEqualTo(full);
 

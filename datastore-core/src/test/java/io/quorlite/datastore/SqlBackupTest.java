@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
@@ -74,7 +74,7 @@ class SqlBackupTest {
             client.awaitMore(5);
         }
         assertThat(backup.databases()).containsExactly("app", "other");
-        assertThat(BackupFile.verify(file).backup()).isEqualTo(backup);
+        assertThat(BackupFiles.verify(file).backup()).isEqualTo(backup);
         assertThat(temp.resolve("n1/staging")).isEmptyDirectory();
         cluster.stop("n1");
 
@@ -108,7 +108,7 @@ class SqlBackupTest {
         Passphrase passphrase = Passphrase.in(Files.writeString(temp.resolve("pass"), "only my notebook knows"));
 
         TestEncryption.encrypt(file, encrypted, passphrase);
-        assertThat(BackupFile.read(encrypted)).isEqualTo(backup);
+        assertThat(BackupFiles.read(encrypted)).isEqualTo(backup);
         EncryptedBackup.decrypt(encrypted, temp.resolve("decrypted"), passphrase);
 
         assertThat(temp.resolve("decrypted")).hasSameBinaryContentAs(file);
@@ -121,7 +121,7 @@ class SqlBackupTest {
         DatastoreConfig config = cluster.config("n2").build();
 
         Files.write(file, Arrays.copyOf(whole, whole.length - 20_000));
-        assertThatThrownBy(() -> BackupFile.read(file)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupFiles.read(file)).isInstanceOf(DamagedBackupException.class);
         whole[whole.length - 20_000] ^= 1;
         Files.write(file, whole);
         assertThatThrownBy(() -> Datastore.restore(file, config)).isInstanceOf(DamagedBackupException.class);
@@ -157,7 +157,7 @@ class SqlBackupTest {
                 .isEqualTo(1);
         Path former = cluster.directory("n1").resolve("db/before-" + revision + ".db");
         await("a backup of what was there", () -> Files.exists(former));
-        assertThat(BackupFile.verify(former).backup().databases()).isEmpty();
+        assertThat(BackupFiles.verify(former).backup().databases()).isEmpty();
         repeat(() -> store, "live", "INSERT INTO t VALUES (1)");
         store.restoreCluster(former, false, bytes -> {});
         repeat(() -> store, "live", "INSERT INTO t VALUES (2)");
@@ -189,7 +189,7 @@ class SqlBackupTest {
         assertThat(leader.call().databases().names()).containsExactly("app", "other");
         Path former = cluster.directory("n2").resolve("db/before-" + revision + ".db");
         await("a backup of what was there", () -> Files.exists(former));
-        assertThat(BackupFile.verify(former).backup().databases()).containsExactly("app", "later", "unused");
+        assertThat(BackupFiles.verify(former).backup().databases()).containsExactly("app", "later", "unused");
 
         cluster.stop("n2");
         cluster.start("n2");
@@ -203,7 +203,7 @@ class SqlBackupTest {
 
     private void requireEverywhere(String database, String query, Object... values) throws Exception {
         for (String name : List.of("n1", "n2", "n3")) {
-            await("the database", () -> cluster.member(name).databases().database(database) != null);
+            await("the database", () -> DatastoreAccess.database(cluster.member(name), database) != null);
             assertThat(values(cluster.member(name), database, query)).as(name).containsExactly(values);
         }
     }

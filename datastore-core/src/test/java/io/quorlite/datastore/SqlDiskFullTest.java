@@ -101,7 +101,7 @@ class SqlDiskFullTest {
 
         await("room", () -> !status("app").lacksRoom());
         assertThat(values(stores.get(victim), "app", "SELECT count(*) FROM t")).containsExactly(61L);
-        assertThat(stores.get(victim).node().sql().rebuild().done())
+        assertThat(DatastoreAccess.node(stores.get(victim)).sql().rebuild().done())
                 .as("copies")
                 .isZero();
     }
@@ -123,7 +123,7 @@ class SqlDiskFullTest {
     }
 
     private Datastore open(int member, Volume volume) throws Exception {
-        return Datastore.open(cluster.config(member).build(), RaftLog::create, Disks.on(volume));
+        return DatastoreAccess.open(cluster.config(member).build(), RaftLog::create, Disks.on(volume));
     }
 
     private Datastore leader() throws Exception {

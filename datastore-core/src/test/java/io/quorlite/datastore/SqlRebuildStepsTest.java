@@ -133,7 +133,7 @@ class SqlRebuildStepsTest {
     @BeforeEach
     void open() throws Exception {
         Member self = new Member(0, "default", new PeerAddress("127.0.0.1", 2380), false);
-        store = Datastore.open(
+        store = DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("keys"))
                         .peers(List.of(self))
                         .peerAdvertise(self.peerAddress())
@@ -157,7 +157,7 @@ class SqlRebuildStepsTest {
     }
 
     private void tick() {
-        MemberNode node = store.node();
+        MemberNode node = DatastoreAccess.node(store);
         new SqlRebuild(
                         "m",
                         node.state(),

@@ -65,8 +65,8 @@ class SqlRebuildTest {
             await(
                     "word of it",
                     () -> member.databases().status().get(0).needsCopy()
-                            || member.node().sql().rebuild().done() == 1);
-            await("a copy", () -> member.node().sql().rebuild().done() == 1);
+                            || DatastoreAccess.node(member).sql().rebuild().done() == 1);
+            await("a copy", () -> DatastoreAccess.node(member).sql().rebuild().done() == 1);
             put(member, "meanwhile", "1");
             client.awaitMore(10);
             client.end();
@@ -87,8 +87,7 @@ class SqlRebuildTest {
         Datastore wrong = cluster.member(victim);
         await("the lead of the member that is wrong", () -> {
             if (!wrong.status().replication().isLeader()) {
-                leader.call()
-                        .node()
+                DatastoreAccess.node(leader.call())
                         .replication()
                         .transferLeadership(wrong.status().replication().memberId())
                         .handle((done, failure) -> true)
@@ -99,14 +98,16 @@ class SqlRebuildTest {
         // updates one row on this member, two on the others
         repeat(() -> wrong, "app", "UPDATE numbers SET n = n + 100 WHERE n < 3");
 
-        await("a copy", () -> wrong.node().sql().rebuild().done() == 1);
+        await("a copy", () -> DatastoreAccess.node(wrong).sql().rebuild().done() == 1);
 
         repeat(leader, "app", "INSERT INTO numbers VALUES (4)");
         requireEqual("SELECT group_concat(n, ' ') FROM (SELECT n FROM numbers ORDER BY n)", "3 4 101 102");
 
         TimeUnit.MILLISECONDS.sleep(2 * SqlRebuild.TICK_MILLIS); // the member reads the vote's records again
         assertThat(wrong.databases().status().get(0).needsCopy()).isFalse();
-        assertThat(wrong.node().sql().rebuild().done()).as("repairs").isOne();
+        assertThat(DatastoreAccess.node(wrong).sql().rebuild().done())
+                .as("repairs")
+                .isOne();
     }
 
     /** Deletes a row directly from a member's database file, to simulate a hardware fault. */
@@ -114,7 +115,7 @@ class SqlRebuildTest {
         for (Datastore each : cluster.members()) {
             await(
                     "all rows",
-                    () -> each.databases().database("app") != null
+                    () -> DatastoreAccess.database(each, "app") != null
                             && values(each, "app", "SELECT count(*) FROM numbers")
                                     .contains(3L));
         }

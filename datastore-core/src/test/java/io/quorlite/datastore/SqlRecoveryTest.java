@@ -12,7 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.directory.StoppedDirectory;
 import io.quorlite.history.ClusterReassignment;
 import io.quorlite.sql.SqlFile;
@@ -51,7 +51,7 @@ class SqlRecoveryTest {
             Datastore left = cluster.member("n2");
             await(
                     "the rows",
-                    () -> left.databases().database("app") != null
+                    () -> DatastoreAccess.database(left, "app") != null
                             && values(left, "app", "SELECT count(*) FROM t").contains(2L));
             cluster.stop("n1");
             cluster.stop("n2");
@@ -178,7 +178,7 @@ class SqlRecoveryTest {
             Path rest = temp.resolve("rest.db");
             Backup made = store.backup(rest, Set.of("app"));
             assertThat(made.leftOut()).containsExactly("app");
-            assertThat(BackupFile.verify(rest).backup()).isEqualTo(made);
+            assertThat(BackupFiles.verify(rest).backup()).isEqualTo(made);
             assertThatThrownBy(() -> store.backup(temp.resolve("wrong.db"), Set.of("shop")))
                     .hasMessageContaining("there is no SQL database \"shop\"");
             assertThat(temp.resolve("wrong.db")).doesNotExist();
@@ -201,7 +201,7 @@ class SqlRecoveryTest {
         logger.addAppender(said);
         try {
             for (int look = 0; look < 20; look++) {
-                store.node().sql().rebuild().tick();
+                DatastoreAccess.node(store).sql().rebuild().tick();
                 Thread.sleep(5);
             }
             return said.list.stream()
@@ -217,7 +217,7 @@ class SqlRecoveryTest {
             Path found = files.filter(file -> file.getFileName().toString().matches("before-\\d+\\.db"))
                     .findFirst()
                     .orElse(null);
-            return found == null ? new Backup(1, "", "", 0, 0, 0, "", Instant.EPOCH) : BackupFile.read(found);
+            return found == null ? new Backup(1, "", "", 0, 0, 0, "", Instant.EPOCH) : BackupFiles.read(found);
         }
     }
 

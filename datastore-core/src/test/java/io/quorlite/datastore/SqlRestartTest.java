@@ -59,10 +59,10 @@ class SqlRestartTest {
             DatabasesTest.run(store, "idle", "CREATE TABLE t(a)");
             DatabasesTest.run(store, "app", "CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
             insert(store, 10);
-            store.node().replica().persist();
+            DatastoreAccess.node(store).replica().persist();
             copy(running, earlier);
             insert(store, 10);
-            store.node().replica().persist();
+            DatastoreAccess.node(store).replica().persist();
             copy(running, later);
         }
     }
@@ -153,7 +153,7 @@ class SqlRestartTest {
             LoopbackCluster.put(store, "key", "value");
             await(
                     "what is missing",
-                    () -> Objects.requireNonNull(store.databases().database("app"))
+                    () -> Objects.requireNonNull(DatastoreAccess.database(store, "app"))
                             .needsSnapshot());
             assertThatThrownBy(() -> store.databases().export("app", file))
                     .hasMessageContaining("replica of the SQL database is incomplete");

@@ -94,7 +94,7 @@ class SqlSnapshotsUnderLoadTest {
      */
     private void interruptInstallation(Datastore leader, int stopped) throws Exception {
         for (String name : leader.databases().names()) {
-            SqlDatabase database = Objects.requireNonNull(leader.databases().database(name));
+            SqlDatabase database = Objects.requireNonNull(DatastoreAccess.database(leader, name));
             Path copy = temp.resolve("copy-" + System.nanoTime());
             database.copyTo(copy);
             Path decided = temp.resolve("n" + stopped + "/db/sql/" + Long.toHexString(database.id()) + ".db.install");

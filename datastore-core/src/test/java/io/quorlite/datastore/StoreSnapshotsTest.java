@@ -54,7 +54,8 @@ class StoreSnapshotsTest {
                 assertThat(second.databases().names()).containsExactly("app", "empty");
                 assertThat(values(second, "empty", "SELECT count(*) FROM sqlite_schema WHERE name LIKE 't%'"))
                         .containsExactly(0L);
-                assertThat(second.node().state().position().appliedIndex()).isPositive();
+                assertThat(DatastoreAccess.node(second).state().position().appliedIndex())
+                        .isPositive();
             }
         }
     }
@@ -111,7 +112,8 @@ class StoreSnapshotsTest {
                 repeat(leader, "app", "INSERT INTO numbers VALUES (" + i + ")");
             }
             Path copy = temp.resolve("copy.db");
-            Objects.requireNonNull(leader.call().databases().database("app")).copyTo(copy);
+            Objects.requireNonNull(DatastoreAccess.database(leader.call(), "app"))
+                    .copyTo(copy);
             Path databases = temp.resolve("n" + behind + "/db/sql");
             Files.move(copy, databases.resolve("1.db.install"));
             Files.delete(databases.resolve("1.db")); // as if the member had never had the file
@@ -122,7 +124,7 @@ class StoreSnapshotsTest {
             repeat(leader, "app", "INSERT INTO numbers VALUES (5)");
             awaitDatabase(member);
             requireNumbers(6, cluster.members());
-            assertThat(member.node().sql().rebuild().done()).isZero();
+            assertThat(DatastoreAccess.node(member).sql().rebuild().done()).isZero();
             await("order", () -> Files.notExists(databases.resolve("2.db.copy")));
         }
     }
@@ -132,11 +134,13 @@ class StoreSnapshotsTest {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Datastore store = cluster.start("n1");
             begin(store);
-            StoreReplica replica = store.node().replica();
+            StoreReplica replica = DatastoreAccess.node(store).replica();
             replica.copyTo(temp.resolve("copy"));
             byte[] whole = Files.readAllBytes(temp.resolve("copy"));
-            int keys =
-                    (int) store.node().state().sqlBundleOf(temp.resolve("copy")).firstBytes();
+            int keys = (int) DatastoreAccess.node(store)
+                    .state()
+                    .sqlBundleOf(temp.resolve("copy"))
+                    .firstBytes();
             repeat(() -> store, "app", "INSERT INTO numbers VALUES (1)");
 
             Path damaged = temp.resolve("damaged");
@@ -173,7 +177,7 @@ class StoreSnapshotsTest {
             }
             Datastore store = cluster.start("n1");
 
-            assertThatThrownBy(() -> store.node().replica().copyTo(temp.resolve("copy")))
+            assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy")))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("app");
             assertThatThrownBy(() -> store.backup(temp.resolve("backup"))).hasMessageContaining("app");
@@ -190,7 +194,7 @@ class StoreSnapshotsTest {
     }
 
     private static void awaitDatabase(Datastore store) throws Exception {
-        await("the database", () -> store.databases().database("app") != null);
+        await("the database", () -> DatastoreAccess.database(store, "app") != null);
     }
 
     private static void requireNumbers(int count, List<Datastore> members) throws Exception {

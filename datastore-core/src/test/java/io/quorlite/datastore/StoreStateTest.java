@@ -36,7 +36,7 @@ class StoreStateTest {
             files.damaged = true;
             assertThatThrownBy(state::load).isInstanceOf(CorruptDatabaseException.class);
             files.damaged = false;
-            state.takeOutOfService(Rebuild.outOfService());
+            state.takeOutOfService(ExceptionMapper.outOfService());
 
             state.replaceCorrupt(copy, 0);
             state.returnToService();
@@ -54,7 +54,7 @@ class StoreStateTest {
         try (StoreState state = open(files)) {
             Path copy = temp.resolve("copy.db");
             state.copyTo(copy);
-            state.takeOutOfService(Rebuild.outOfService());
+            state.takeOutOfService(ExceptionMapper.outOfService());
             files.verifying = () -> {
                 refusals.add(FailureKinds.kindOf(CompletableFuture.runAsync(() -> state.use(Store::position))));
                 refusals.add(

@@ -42,7 +42,7 @@ class SystemRecordsTest {
     }
 
     private Datastore open(long member, MemoryGroup group) throws Exception {
-        return Datastore.open(
+        return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("n" + member))
                         .name("n" + member)
                         .build(),

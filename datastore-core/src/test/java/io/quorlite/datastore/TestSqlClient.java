@@ -83,9 +83,8 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     static @Nullable Rows run(Datastore store, String name, String sql) throws SessionException {
-        Databases databases = store.databases();
-        SqlDatabase database = Objects.requireNonNull(databases.database(name), name);
-        try (Session session = databases.session(database)) {
+        SqlDatabase database = Objects.requireNonNull(DatastoreAccess.database(store, name), name);
+        try (Session session = store.node().sql().sessions().session(database)) {
             return session.execute(Request.of(sql)).all().get(0).rows();
         }
     }
@@ -95,7 +94,7 @@ final class TestSqlClient implements AutoCloseable {
         List<Object> values = new ArrayList<>();
         await("the database " + name, () -> {
             try {
-                return store.databases().database(name) != null && values.addAll(values(store, name, query));
+                return DatastoreAccess.database(store, name) != null && values.addAll(values(store, name, query));
             } catch (SessionException e) {
                 if (e.is(Condition.CONFLICT) || e.is(Condition.UNREACHABLE)) {
                     return false;

@@ -68,7 +68,7 @@ class UsersTest {
     }
 
     private Datastore open(long member) throws Exception {
-        return Datastore.open(
+        return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("n" + member))
                         .name("n" + member)
                         .build(),
@@ -275,7 +275,7 @@ class UsersTest {
         Datastore.restore(backup, config);
 
         try (Datastore restored =
-                Datastore.open(config, (settings, identity, directory) -> MemoryReplication.single())) {
+                DatastoreAccess.open(config, (settings, identity, directory) -> MemoryReplication.single())) {
             refused(Kind.USER_NAME_EMPTY, restored.client(Caller.NOBODY).put(Op.Put.of(MINE, MINE)));
             refused(Kind.AUTH_OLD_REVISION, restored.client(alice.caller()).put(Op.Put.of(MINE, MINE)));
             assertThat(get(restored.logins().credentials("alice")).password()).isEqualTo("alice's");

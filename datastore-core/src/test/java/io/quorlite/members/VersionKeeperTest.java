@@ -46,14 +46,15 @@ class VersionKeeperTest {
 
     private ClusterVersion start(long id, Release without) {
         MemoryReplication member = older(id);
-        ClusterVersion version = new ClusterVersion(records, without);
+        StoredVersion stored = new StoredVersion(records, without);
+        ClusterVersion version = stored.view();
         versions.put(id, version);
         keepers.put(
                 id,
                 new VersionKeeper(
                         member,
                         records,
-                        version,
+                        stored,
                         () -> founding.contains(id),
                         release -> founding.remove(id),
                         () -> ++drawn,

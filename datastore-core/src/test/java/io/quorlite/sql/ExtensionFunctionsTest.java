@@ -55,7 +55,7 @@ class ExtensionFunctionsTest {
     @BeforeEach
     void open() throws SQLException {
         plain = DriverManager.getConnection("jdbc:sqlite::memory:");
-        ((SQLiteConnection) plain).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, SqlWriter.VALUE_BYTES_MAX);
+        ((SQLiteConnection) plain).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         replaced = DriverManager.getConnection("jdbc:sqlite::memory:");
         functions = SqlFunctions.on(replaced, new DeterministicContext());
     }

@@ -282,7 +282,8 @@ class SqlReplicaTest {
         round.finish();
         for (int i = 0; i < 2; i++) {
             round.rebuild(); // rolls back and replays
-            assertThat(leader.writer().traits("DELETE FROM brief").countsChanges()).isTrue();
+            assertThat(leader.writer().traits("DELETE FROM brief").countsChanges())
+                    .isTrue();
         }
         leader.undo();
         assertThatThrownBy(() -> leader.writer().traits("DELETE FROM brief")).hasMessageContaining("no such table");

@@ -87,7 +87,7 @@ final class ColumnsMetaData implements ResultSetMetaData {
     @Override
     public String getColumnClassName(int number) throws SQLException {
         column(number);
-        Object object = PagedResultSet.object(value(number));
+        Object object = ObjectTypes.object(value(number));
         return object == null ? Object.class.getName() : object.getClass().getName();
     }
 

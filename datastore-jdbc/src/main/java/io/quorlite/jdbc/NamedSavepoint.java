@@ -27,7 +27,8 @@ final class NamedSavepoint implements Savepoint {
             throw SqlExceptions.of(Condition.OTHER, "a savepoint needs a transaction; call setAutoCommit(false) first");
         }
         TransactionState transactionState = connection.transactionState();
-        NamedSavepoint savepoint = new NamedSavepoint(transactionState.nextSavepoint(), transactionState.transaction(), name);
+        NamedSavepoint savepoint =
+                new NamedSavepoint(transactionState.nextSavepoint(), transactionState.transaction(), name);
         savepoint.run(connection, "SAVEPOINT ");
         return savepoint;
     }

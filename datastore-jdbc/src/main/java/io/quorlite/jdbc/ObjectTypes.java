@@ -35,7 +35,7 @@ final class ObjectTypes {
     }
 
     private static final Map<Class<?>, Conversion> KNOWN = Map.ofEntries(
-            Map.entry(Object.class, PagedResultSet::object),
+            Map.entry(Object.class, ObjectTypes::object),
             Map.entry(String.class, Storage::toText),
             Map.entry(byte[].class, Storage::toBytes),
             Map.entry(Boolean.class, value -> Storage.toLong(value) != 0),
@@ -114,5 +114,16 @@ final class ObjectTypes {
 
     private static <T, R> @Nullable R map(@Nullable T value, Function<T, R> change) {
         return value == null ? null : change.apply(value);
+    }
+
+    /**
+     * Converts an SQLite value to the object that {@code getObject()} returns. An integer becomes an {@link Integer} if
+     * it fits.
+     */
+    static @Nullable Object object(@Nullable Object value) {
+        if (value instanceof Long number && number.intValue() == number) {
+            return number.intValue();
+        }
+        return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 }

@@ -33,17 +33,6 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
         this.rows = rows;
     }
 
-    /**
-     * Converts an SQLite value to the object that {@code getObject()} returns. An integer becomes an {@link Integer} if
-     * it fits.
-     */
-    static @Nullable Object object(@Nullable Object value) {
-        if (value instanceof Long number && number.intValue() == number) {
-            return number.intValue();
-        }
-        return value instanceof byte[] bytes ? bytes.clone() : value;
-    }
-
     @Override
     public @Nullable Object value(int column) throws SQLException {
         @Nullable Object[] row = rows.row();
@@ -64,7 +53,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public @Nullable Object getObject(int column) throws SQLException {
-        return object(value(column));
+        return ObjectTypes.object(value(column));
     }
 
     @Override

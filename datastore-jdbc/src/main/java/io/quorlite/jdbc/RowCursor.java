@@ -96,7 +96,8 @@ final class RowCursor {
         finished = true;
         if (transactionState != null) {
             transactionState.discard(page.cursor());
-            following.forEachRemaining(rows -> transactionState.discard(rows.first().cursor()));
+            following.forEachRemaining(
+                    rows -> transactionState.discard(rows.first().cursor()));
         }
         page = NO_PAGE;
         next = 0;

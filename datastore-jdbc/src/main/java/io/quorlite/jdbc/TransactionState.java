@@ -137,7 +137,8 @@ final class TransactionState {
         return new Results(results);
     }
 
-    private List<Result> executeStatements(List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
+    private List<Result> executeStatements(
+            List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
             throws SessionException {
         if (texts.isEmpty()) {
             return List.of();

@@ -194,7 +194,8 @@ final class AuthInterceptor implements ServerInterceptor {
     private static <Q> ServerCall.Listener<Q> defer(
             CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
         DeferredCall<Q> deferred = new DeferredCall<>();
-        var unused = found.whenCompleteAsync((caller, failure) -> deferred.begin(serving), ClientConnection.loopOf(call));
+        var unused =
+                found.whenCompleteAsync((caller, failure) -> deferred.begin(serving), ClientConnection.loopOf(call));
         return deferred;
     }
 }

@@ -50,7 +50,12 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final Passwords passwords;
     private final PasswordLogin logins;
 
-    AuthService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper, Passwords passwords, PasswordLogin logins) {
+    AuthService(
+            Datastore store,
+            AuthInterceptor authInterceptor,
+            ProtoMapper mapper,
+            Passwords passwords,
+            PasswordLogin logins) {
         this.store = store;
         this.authInterceptor = authInterceptor;
         this.mapper = mapper;
@@ -63,7 +68,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <R> void change(AuthChange change, StreamObserver<R> client, Function<ResponseHeader, R> reply) {
-        StatusMapper.REPLIES.send(client, () -> authInterceptor.store().accounts().change(change), done -> reply.apply(header()));
+        StatusMapper.REPLIES.send(
+                client, () -> authInterceptor.store().accounts().change(change), done -> reply.apply(header()));
     }
 
     /**

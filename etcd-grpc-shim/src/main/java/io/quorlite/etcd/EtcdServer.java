@@ -54,8 +54,16 @@ public final class EtcdServer implements AutoCloseable {
                 store::recentReplication, () -> store.status().replication());
         ResponseMemoryLimiter responseMemory = new ResponseMemoryLimiter(clients.answerBytesMax());
         CallCounts calls = new CallCounts();
-        EtcdServices services = new EtcdServices(store, config, replication, responseMemory, calls, clients.watchBytesMax());
-        GrpcServer server = GrpcServer.start(config.port(clients), replication, responseMemory, calls, List.of(services));
+        EtcdServices services = new EtcdServices(
+                store,
+                config,
+                config.access().tokens().tokens(store.logins()),
+                replication,
+                responseMemory,
+                calls,
+                clients.watchBytesMax());
+        GrpcServer server =
+                GrpcServer.start(config.port(clients), replication, responseMemory, calls, List.of(services));
         try {
             if (config.watchProgressInterval() != null) {
                 store.watchProgressInterval(config.watchProgressInterval());

@@ -141,7 +141,7 @@ public record EtcdServerConfig(
     }
 
     /** Returns the cluster version: the major and minor numbers of the reported version, with patch level 0. */
-    String clusterVersion() {
+    public String clusterVersion() {
         String[] numbers = version.split("\\.", 3);
         return numbers[0] + "." + numbers[1] + ".0";
     }

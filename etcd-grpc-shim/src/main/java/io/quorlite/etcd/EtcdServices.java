@@ -43,6 +43,7 @@ final class EtcdServices implements ServiceFamily {
     EtcdServices(
             Datastore store,
             EtcdServerConfig config,
+            CallerTokens tokens,
             ReplicationView replication,
             ResponseMemoryLimiter responseMemory,
             CallCounts calls,
@@ -53,11 +54,11 @@ final class EtcdServices implements ServiceFamily {
         RequestLimits limits = new RequestLimits(config.requestBytesMax());
         ProtoMapper mapper = new ProtoMapper(identity, responseMemory);
         AccessConfig access = config.access();
-        CallerTokens tokens = access.tokens().tokens(store.logins());
+
         AuthInterceptor authInterceptor = new AuthInterceptor(store, access, tokens);
         Passwords passwords = new Passwords(access.bcryptCost());
-        this.auth =
-                new AuthService(store, authInterceptor, mapper, passwords, new PasswordLogin(store.logins(), passwords, tokens));
+        this.auth = new AuthService(
+                store, authInterceptor, mapper, passwords, new PasswordLogin(store.logins(), passwords, tokens));
         this.watches = new WatchService(
                 authInterceptor::watch,
                 new WatchEncoder(identity, limits.messageBytesMax()),
@@ -75,7 +76,9 @@ final class EtcdServices implements ServiceFamily {
                 },
                 StatusMapper::of);
         this.services = Stream.<BindableService>of(
-                        new LazyService("etcdserverpb.KV", new KvService(authInterceptor, mapper, limits, responseMemory)::definition),
+                        new LazyService(
+                                "etcdserverpb.KV",
+                                new KvService(authInterceptor, mapper, limits, responseMemory)::definition),
                         new LazyService("etcdserverpb.Watch", watches),
                         new LazyService("etcdserverpb.Lease", new LeaseService(store, authInterceptor, mapper)),
                         new LazyService("etcdserverpb.Cluster", new ClusterService(store, mapper)),

@@ -35,7 +35,11 @@ final class KvService extends KVGrpc.KVImplBase {
     private final RequestLimits limits;
     private final ResponseMemoryLimiter responseMemory;
 
-    KvService(AuthInterceptor authInterceptor, ProtoMapper mapper, RequestLimits limits, ResponseMemoryLimiter responseMemory) {
+    KvService(
+            AuthInterceptor authInterceptor,
+            ProtoMapper mapper,
+            RequestLimits limits,
+            ResponseMemoryLimiter responseMemory) {
         this.authInterceptor = authInterceptor;
         this.mapper = mapper;
         this.limits = limits;
@@ -91,7 +95,8 @@ final class KvService extends KVGrpc.KVImplBase {
     private void rangeEncoded(RangeRequest request, StreamObserver<EncodedReply> client) {
         StatusMapper.REPLIES.send(
                 client,
-                () -> authInterceptor.store()
+                () -> authInterceptor
+                        .store()
                         .range(
                                 ProtoMapper.range(request),
                                 ProtoMapper.level(request.getSerializable()),

@@ -88,7 +88,10 @@ final class WaitingCalls {
     <R> void streamHolders(StreamObserver<R> client, WaitQueue waitQueue, Function<HolderObserver.Holder, R> reply) {
         Executor loop = UnaryReplies.loop();
         new HolderStream<>(
-                        (ServerCallStreamObserver<R>) client, new HolderObserver(authInterceptor.store(), waitQueue, loop), reply, loop)
+                        (ServerCallStreamObserver<R>) client,
+                        new HolderObserver(authInterceptor.store(), waitQueue, loop),
+                        reply,
+                        loop)
                 .begin();
     }
 

@@ -60,7 +60,10 @@ public final class JwtKey {
         PemKeys keys = new PemKeys(method.keyAlgorithm());
         JwtKey key;
         if (privateKey != null) {
-            key = new JwtKey(method, keys.privateKey(privateKey), publicKey == null ? keys.publicKeyOf(privateKey) : keys.publicKey(publicKey));
+            key = new JwtKey(
+                    method,
+                    keys.privateKey(privateKey),
+                    publicKey == null ? keys.publicKeyOf(privateKey) : keys.publicKey(publicKey));
         } else if (publicKey != null) {
             key = new JwtKey(method, null, keys.publicKey(publicKey));
         } else {

@@ -48,7 +48,8 @@ public final class CallCounts extends ServerStreamTracer.Factory {
         return listener;
     }
 
-    void add(ServiceDescriptor service) {
+    /** Starts counting the calls of a service. The server calls this method for each of its services. */
+    public void add(ServiceDescriptor service) {
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
             methods.computeIfAbsent(method.getFullMethodName(), name -> new Method(method));
         }
@@ -78,7 +79,9 @@ public final class CallCounts extends ServerStreamTracer.Factory {
             return UNCOUNTED;
         }
         CallListener currentListener = listener;
-        return currentListener == null ? new Call(method) : new ObservedCall(method, currentListener, headers.get(TRACE_PARENT));
+        return currentListener == null
+                ? new Call(method)
+                : new ObservedCall(method, currentListener, headers.get(TRACE_PARENT));
     }
 
     /** The metrics of one gRPC method. */

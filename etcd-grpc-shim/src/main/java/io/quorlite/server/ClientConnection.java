@@ -56,7 +56,8 @@ public final class ClientConnection {
     private volatile boolean taken;
     private int stalledChecks; // consecutive checks in which the client read nothing; used only by the checking thread
 
-    private ClientConnection(Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter responseMemory) {
+    private ClientConnection(
+            Channel channel, @Nullable GrpcHttp2ConnectionHandler http2, ResponseMemoryLimiter responseMemory) {
         this.channel = channel;
         this.http2 = http2;
         this.responseMemory = responseMemory;

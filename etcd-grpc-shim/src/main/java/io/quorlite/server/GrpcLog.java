@@ -44,7 +44,9 @@ final class GrpcLog implements Filter {
     @Override
     public boolean isLoggable(LogRecord logRecord) {
         if (logRecord.getThrown() instanceof Http2Exception protocolError) {
-            LOG.log("closed a client's connection or stream after an HTTP/2 protocol error: {}", protocolError.getMessage());
+            LOG.log(
+                    "closed a client's connection or stream after an HTTP/2 protocol error: {}",
+                    protocolError.getMessage());
             return false;
         }
         return delegate == null || delegate.isLoggable(logRecord);

@@ -54,7 +54,11 @@ final class ResponseMeter {
     }
 
     private <Q, R> ServerCall.Listener<Q> intercept(
-            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, ErrorStatuses errors, boolean longLived) {
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next,
+            ErrorStatuses errors,
+            boolean longLived) {
         ClientConnection connection = call.getAttributes().get(ClientConnection.KEY);
         if (connection == null) {
             return next.startCall(call, headers);

@@ -95,7 +95,9 @@ public final class WaitQueue {
     CompletableFuture<View> readPredecessor(QueueEntry entry) {
         Txn txn = new Txn(
                 List.of(),
-                List.of(Op.Range.of(KeyRange.single(entry.key())), byAge(Op.SortOrder.DESCEND, 0, entry.createRevision() - 1)),
+                List.of(
+                        Op.Range.of(KeyRange.single(entry.key())),
+                        byAge(Op.SortOrder.DESCEND, 0, entry.createRevision() - 1)),
                 List.of());
         return store.txn(txn, ReadLevel.LINEARIZABLE).thenApply(result -> {
             if (rows(result, 0).stream().noneMatch(own -> own.createRevision() == entry.createRevision())) {
@@ -146,8 +148,8 @@ public final class WaitQueue {
     }
 
     private static Txn ifPresent(QueueEntry entry, Op change) {
-        Compare same =
-                Compare.number(entry.key(), Compare.Target.CREATE_REVISION, Compare.Relation.EQUAL, entry.createRevision());
+        Compare same = Compare.number(
+                entry.key(), Compare.Target.CREATE_REVISION, Compare.Relation.EQUAL, entry.createRevision());
         return new Txn(List.of(same), List.of(change), List.of());
     }
 

@@ -52,7 +52,8 @@ public final class Waiter {
      * @param lease the lease to attach the key to, or 0 to grant a new lease
      * @param value the key's value; null leaves an existing value unchanged and gives a new key an empty value
      */
-    public static Waiter await(StoreClient store, WaitQueue queue, long lease, @Nullable Bytes value, Executor executor) {
+    public static Waiter await(
+            StoreClient store, WaitQueue queue, long lease, @Nullable Bytes value, Executor executor) {
         Waiter waiter = new Waiter(store, queue, executor);
         var unused = queue.enter(lease, value == null ? Bytes.EMPTY : value)
                 .whenCompleteAsync((arrival, failure) -> waiter.arrived(arrival, value, failure), executor);
@@ -148,7 +149,8 @@ public final class Waiter {
 
     private void awaitChange(Arrival arrival, View view) {
         List<WatchRequest> deletions = Stream.concat(
-                        Stream.of(arrival.entry().key()), view.predecessor().stream().map(KeyValue::key))
+                        Stream.of(arrival.entry().key()),
+                        view.predecessor().stream().map(KeyValue::key))
                 .map(key -> new WatchRequest(KeyRange.single(key), view.revision() + 1, 0, false, true, false, false))
                 .toList();
         NextChange next = NextChange.of(store, deletions);

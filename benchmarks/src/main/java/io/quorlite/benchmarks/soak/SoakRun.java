@@ -54,8 +54,10 @@ final class SoakRun {
                 clients.add(
                         MemberClient.of(member, members.all().get(0).directory().resolve("pki")));
             }
-            try (Traffic traffic = new Traffic(clients, abortSignal, schedule.eventSeconds(), schedule.compactionSeconds());
-                    Sampler sampler = new Sampler(members, clients, abortSignal, System.nanoTime(), schedule.sampleSeconds());
+            try (Traffic traffic =
+                            new Traffic(clients, abortSignal, schedule.eventSeconds(), schedule.compactionSeconds());
+                    Sampler sampler =
+                            new Sampler(members, clients, abortSignal, System.nanoTime(), schedule.sampleSeconds());
                     FullCollections collections = new FullCollections(members.all(), schedule.compactionSeconds());
                     Operator operator = new Operator(members, sampler, abortSignal, news::add)) {
                 operator.scheduleBackups(schedule.backupSeconds());

@@ -92,9 +92,7 @@ final class SqlComparison {
         try {
             for (RunningDatabase one : served) {
                 SqlLoop loop = new SqlLoop(
-                        workload.work(),
-                        workload.clients(one.system()),
-                        client -> one.open(workload.place(), client));
+                        workload.work(), workload.clients(one.system()), client -> one.open(workload.place(), client));
                 loops.add(loop);
                 loop.run(settings.seconds()); // unmeasured warm-up of this workload's code paths
             }

@@ -45,8 +45,9 @@ public final class HostedClient implements AutoCloseable {
             if (request.kind() == RemoteRequest.Kind.CLOSE) {
                 return close(request.session());
             }
-            HostedSession session =
-                    request.kind() == RemoteRequest.Kind.CALL && request.number() == 1 ? open(request) : find(request.session());
+            HostedSession session = request.kind() == RemoteRequest.Kind.CALL && request.number() == 1
+                    ? open(request)
+                    : find(request.session());
             if (session == null) {
                 return reply(Reply.Kind.NO_SESSION);
             }

@@ -136,7 +136,8 @@ final class HostedSession {
         CompletableFuture<byte[]> waiting = pendingResponse.isDone()
                 ? pendingResponse
                 : pendingResponse.copy().completeOnTimeout(NOT_YET, Math.max(1, waitMillis), TimeUnit.MILLISECONDS);
-        return waiting.thenApply(fullResponse -> fullResponse == NOT_YET ? Reply.of(Reply.Kind.RUNNING) : part(number, fullResponse, receivedBytes));
+        return waiting.thenApply(fullResponse ->
+                fullResponse == NOT_YET ? Reply.of(Reply.Kind.RUNNING) : part(number, fullResponse, receivedBytes));
     }
 
     private byte[] part(long number, byte[] fullResponse, int receivedBytes) {

@@ -56,7 +56,10 @@ record RemoteRequest(
     }
 
     static byte[] more(long session, long number, int waitMillis, int receivedBytes) {
-        return head(Kind.MORE, session, number).number(waitMillis).number(receivedBytes).toBytes();
+        return head(Kind.MORE, session, number)
+                .number(waitMillis)
+                .number(receivedBytes)
+                .toBytes();
     }
 
     static byte[] cancel(long session, long number) {

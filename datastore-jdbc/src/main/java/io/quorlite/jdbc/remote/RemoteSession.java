@@ -106,7 +106,8 @@ public final class RemoteSession implements Session {
             throw new SessionException(Condition.CLOSED, "the session is closed");
         }
         int networkLimitMillis = networkTimeoutMillis(step);
-        boolean networkTimeoutApplies = networkLimitMillis != 0 && (timeoutMillis == 0 || networkLimitMillis < timeoutMillis);
+        boolean networkTimeoutApplies =
+                networkLimitMillis != 0 && (timeoutMillis == 0 || networkLimitMillis < timeoutMillis);
         long sinceNanos = System.nanoTime();
         try {
             MessageReader response = exchange(step, networkTimeoutApplies ? networkLimitMillis : timeoutMillis);
@@ -122,7 +123,8 @@ public final class RemoteSession implements Session {
             }
             return decoder.apply(response);
         } catch (SqlTransportException e) {
-            boolean late = networkTimeoutApplies && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(networkLimitMillis);
+            boolean late = networkTimeoutApplies
+                    && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(networkLimitMillis);
             throw late || transport.isClosed() ? closeAfter(step, e) : lost(step, e);
         } catch (MalformedMessageException e) {
             throw lost(
@@ -211,7 +213,9 @@ public final class RemoteSession implements Session {
         return rows == null
                 ? result
                 : new Result(
-                        new Rows(rows.columns(), withClientCursorId(rows.first())), result.changes(), result.insertedRowid());
+                        new Rows(rows.columns(), withClientCursorId(rows.first())),
+                        result.changes(),
+                        result.insertedRowid());
     }
 
     private Page withClientCursorId(Page page) {

@@ -37,7 +37,9 @@ final class SqlAppendLoad implements Load {
     @Override
     public void finalReads(Worker worker) throws InterruptedException {
         List<ListStep> steps = lists.everything();
-        worker.sql().readOnCurrentNode(new WorkloadRequest.ListTxn(steps), connection -> readInOneStatement(connection, steps));
+        worker.sql()
+                .readOnCurrentNode(
+                        new WorkloadRequest.ListTxn(steps), connection -> readInOneStatement(connection, steps));
     }
 
     private static Response execute(Connection connection, List<ListStep> steps) throws SQLException {

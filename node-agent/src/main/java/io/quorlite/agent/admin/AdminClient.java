@@ -163,7 +163,8 @@ public final class AdminClient {
         }
     }
 
-    private AdminResponse local(Endpoint.Local local, Duration timeout, AtomicBoolean deadlineExpired, Exchange exchange)
+    private AdminResponse local(
+            Endpoint.Local local, Duration timeout, AtomicBoolean deadlineExpired, Exchange exchange)
             throws IOException {
         if (Files.notExists(local.socket())) {
             throw notRunning("the admin socket " + local.socket() + " does not exist");

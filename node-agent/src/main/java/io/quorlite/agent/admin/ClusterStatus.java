@@ -59,8 +59,10 @@ public record ClusterStatus(
     ClusterStatus withClusterVersion(Release version, Function<String, Optional<Release>> reportedVersion) {
         List<Warning> all = new ArrayList<>(warnings);
         List<MemberStatus> known = members.stream()
-                .map(member -> member.orVersion(
-                        reportedVersion.apply(member.id()).map(Release::toString).orElse(null)))
+                .map(member -> member.orVersion(reportedVersion
+                        .apply(member.id())
+                        .map(Release::toString)
+                        .orElse(null)))
                 .toList();
         if (!known.isEmpty() && known.stream().allMatch(member -> isLater(member.version(), version))) {
             all.add(new Warning(

@@ -83,7 +83,8 @@ final class ClusterSummary {
         }
     }
 
-    static ClusterStatus of(NodeStatus local, List<KnownMember> known, Map<Long, MemberResponse> responses, Instant now) {
+    static ClusterStatus of(
+            NodeStatus local, List<KnownMember> known, Map<Long, MemberResponse> responses, Instant now) {
         return of(local, known, responses, Validity.ALWAYS, BackupStatus.NONE, now);
     }
 
@@ -172,8 +173,8 @@ final class ClusterSummary {
         long dependable = voters.stream()
                 .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
-                    NodeStatus status = responses.getOrDefault(
-                                    Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED)
+                    NodeStatus status = responses
+                            .getOrDefault(Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED)
                             .status();
                     return status == null ? !corrupt.contains(voter.id()) : serves(status);
                 })
@@ -259,7 +260,9 @@ final class ClusterSummary {
     private static @Nullable Long lag(
             @Nullable NodeStatus status, NodeStatus.@Nullable Progress progress, @Nullable NodeStatus leader) {
         long memberIndex = status != null ? status.appliedIndex() : progress != null ? progress.matchIndex() : 0;
-        return leader == null || (status == null && memberIndex == 0) ? null : (Long) Math.max(0, leader.commitIndex() - memberIndex);
+        return leader == null || (status == null && memberIndex == 0)
+                ? null
+                : (Long) Math.max(0, leader.commitIndex() - memberIndex);
     }
 
     private static NodeStatus.@Nullable Progress progress(@Nullable NodeStatus leader, String id) {
@@ -384,8 +387,7 @@ final class ClusterSummary {
                 .toList();
     }
 
-    private static List<Warning> warnings(
-            Quorum quorum, List<MemberStatus> members, Instant caExpiry, Instant now) {
+    private static List<Warning> warnings(Quorum quorum, List<MemberStatus> members, Instant caExpiry, Instant now) {
         List<Warning> warnings = new ArrayList<>();
         if (quorum.voters() == 2) {
             warnings.add(new Warning(

@@ -38,10 +38,12 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
             for (DatabaseStatus database : member.databasesOrNone()) {
                 found.computeIfAbsent(database.name(), any -> new ArrayList<>()).add(database);
                 if (database.needsCopy()) {
-                    needingSnapshot.computeIfAbsent(database.name(), any -> new ArrayList<>())
+                    needingSnapshot
+                            .computeIfAbsent(database.name(), any -> new ArrayList<>())
                             .add(member.name());
                 } else if (database.lacksRoom()) {
-                    needingSpace.computeIfAbsent(database.name(), any -> new ArrayList<>())
+                    needingSpace
+                            .computeIfAbsent(database.name(), any -> new ArrayList<>())
                             .add(member.name());
                 }
             }
@@ -75,8 +77,8 @@ public record DatabaseSummary(String name, long sizeBytes, long lagEntries, Stri
         return memberNames.size() == memberCount
                 ? "no node has an intact replica: restore a backup, or export the remaining data and drop"
                         + " the database"
-                : String.join(", ", memberNames.stream().sorted().toList()) + (memberNames.size() == 1 ? " needs" : " need")
-                        + " a snapshot from another node";
+                : String.join(", ", memberNames.stream().sorted().toList())
+                        + (memberNames.size() == 1 ? " needs" : " need") + " a snapshot from another node";
     }
 
     private static String diskSpaceMessage(List<String> memberNames) {

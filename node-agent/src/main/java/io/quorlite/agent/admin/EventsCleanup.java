@@ -82,7 +82,8 @@ public final class EventsCleanup {
                 read = read.with(read(range, stepEventsMax - read.found().size()));
             }
         }
-        List<Found> toDelete = StoredEvents.toDelete(read.found(), cleanupRequest, secondsLeft(read.found(), cleanupRequest));
+        List<Found> toDelete =
+                StoredEvents.toDelete(read.found(), cleanupRequest, secondsLeft(read.found(), cleanupRequest));
         List<Found> gone = cleanupRequest.dryRun() ? toDelete : delete(toDelete);
         return new EventsStep(
                 cleanupRequest.dryRun(),
@@ -140,7 +141,8 @@ public final class EventsCleanup {
      * Returns the remaining TTL in seconds of each event's lease, by lease ID. Events without a lease never expire and
      * have no entry.
      */
-    private Map<Long, Long> secondsLeft(List<Found> found, EventsCleanupRequest cleanupRequest) throws InterruptedException {
+    private Map<Long, Long> secondsLeft(List<Found> found, EventsCleanupRequest cleanupRequest)
+            throws InterruptedException {
         Map<Long, Long> secondsLeft = new HashMap<>();
         if (cleanupRequest.minTTLToKeepSeconds() == null) {
             return secondsLeft;

@@ -20,7 +20,8 @@ final class HandlerThreads implements AutoCloseable {
     private static final int UNAUTHENTICATED_WAITING_MAX = 16;
 
     private final ThreadPoolExecutor operators = pool("admin", OPERATOR_THREADS, OPERATORS_WAITING_MAX);
-    private final ThreadPoolExecutor unauthenticated = pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
+    private final ThreadPoolExecutor unauthenticated =
+            pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
 
     private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(

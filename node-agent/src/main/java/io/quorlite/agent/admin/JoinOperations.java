@@ -39,7 +39,8 @@ final class JoinOperations {
         CreateTokenRequest tokenRequest = request.body().isBlank()
                 ? new CreateTokenRequest(null, null, null, null, null)
                 : request.body(CreateTokenRequest.class);
-        Duration ttl = tokenRequest.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(tokenRequest.ttlSeconds());
+        Duration ttl =
+                tokenRequest.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(tokenRequest.ttlSeconds());
         int uses = tokenRequest.uses() == null ? 1 : tokenRequest.uses();
         JoinToken token = admissions
                 .tokens()
@@ -106,7 +107,9 @@ final class JoinOperations {
     Object tokens() {
         return Map.of(
                 "tokens",
-                admissions.tokens().all().stream().map(JoinOperations::displayFields).toList());
+                admissions.tokens().all().stream()
+                        .map(JoinOperations::displayFields)
+                        .toList());
     }
 
     Object revokeToken(AdminRequest request) {

@@ -58,7 +58,9 @@ final class RequestTimeoutHandler extends ChannelDuplexHandler {
             await(ctx);
         }
         boolean handshakeSucceeded = event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess();
-        if (handshakeSucceeded && !authenticated && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
+        if (handshakeSucceeded
+                && !authenticated
+                && RequestHandler.caller(ctx.channel()).kind() != AdminCaller.Kind.ANONYMOUS) {
             untrack(ctx);
             authenticated = true;
             await(ctx);

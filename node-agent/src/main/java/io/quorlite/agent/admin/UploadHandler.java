@@ -166,7 +166,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
 
     private static FullHttpRequest withBody(HttpRequest head, String body) {
         ByteBuf content = Unpooled.copiedBuffer(body, StandardCharsets.US_ASCII);
-        FullHttpRequest request = new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
+        FullHttpRequest request =
+                new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(), content);
         request.headers().set(head.headers()).remove(HttpHeaderNames.EXPECT);
         // the uploaded file is deleted when the connection closes
         request.headers().set(HttpHeaderNames.CONNECTION, "close");

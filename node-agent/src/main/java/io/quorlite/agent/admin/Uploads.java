@@ -2,7 +2,7 @@ package io.quorlite.agent.admin;
 
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.sqlite.DatabaseCopies;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -38,7 +38,7 @@ final class Uploads {
 
         private Upload(Path file) throws IOException {
             this.file = file;
-            BackupFile.createPrivate(file);
+            BackupFiles.createPrivate(file);
             this.channel = FileChannel.open(file, StandardOpenOption.WRITE);
         }
 

@@ -8,6 +8,7 @@ import io.quorlite.agent.backup.BackupTiming.Elapsed;
 import io.quorlite.agent.backup.BackupTiming.Priority;
 import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
 import io.quorlite.datastore.Datastore;
@@ -224,7 +225,8 @@ public final class BackupScheduler implements AutoCloseable {
     /**
      * Writes an encrypted backup. The plaintext exists only in the staging directory, never in the backup directory.
      */
-    private BackupFile.Verified writeEncrypted(Path file, Passphrase passphrase) throws IOException, InterruptedException {
+    private BackupFile.Verified writeEncrypted(Path file, Passphrase passphrase)
+            throws IOException, InterruptedException {
         Path plain = staging.resolve("backup-to-encrypt");
         BackupFile.Verified verified;
         try {
@@ -251,7 +253,7 @@ public final class BackupScheduler implements AutoCloseable {
         }
         boolean intact = false;
         try {
-            BackupFile.Verified verified = BackupFile.verify(file, Throttle.whileWriting(store::revision));
+            BackupFile.Verified verified = BackupFiles.verify(file, Throttle.whileWriting(store::revision));
             intact = true;
             return verified;
         } finally {

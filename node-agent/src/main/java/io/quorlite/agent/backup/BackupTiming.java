@@ -88,7 +88,10 @@ final class BackupTiming {
         left = atLeastRemaining(left, times.success(), every);
         left = atLeastRemaining(left, times.failure(), retryBackoff(every, failures));
         Duration claimTimeout = every.dividedBy(CLAIM_TIMEOUT_DIVISOR);
-        left = atLeastRemaining(left, times.othersStart(), claimTimeout.compareTo(CLAIM_TIMEOUT_MIN) < 0 ? CLAIM_TIMEOUT_MIN : claimTimeout);
+        left = atLeastRemaining(
+                left,
+                times.othersStart(),
+                claimTimeout.compareTo(CLAIM_TIMEOUT_MIN) < 0 ? CLAIM_TIMEOUT_MIN : claimTimeout);
         Duration failoverDelay = startupDelay.dividedBy(2);
         return left.plus((failoverDelay.compareTo(FAILOVER_DELAY_MIN) < 0 ? FAILOVER_DELAY_MIN : failoverDelay)
                 .multipliedBy(priority.ordinal()));

@@ -1,7 +1,7 @@
 package io.quorlite.agent.backup;
 
 import io.quorlite.agent.backup.Retention.Stored;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ public final class ScheduledFiles {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
-        String unfinished = name(BackupFile.temporaryPath(Path.of("")));
+        String unfinished = name(BackupFiles.temporaryPath(Path.of("")));
         for (Path file : files(TIME + Pattern.quote(unfinished))) {
             Files.deleteIfExists(file);
         }
@@ -73,7 +73,7 @@ public final class ScheduledFiles {
         List<Stored> stored = new ArrayList<>();
         for (Path file : files(TIME)) {
             try {
-                Stored one = new Stored(file, BackupFile.read(file));
+                Stored one = new Stored(file, BackupFiles.read(file));
                 if (one.backup().clusterId() == clusterId) {
                     stored.add(one);
                 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
  * The base class of the {@code node-agent} CLI commands. It provides the options that all commands share, such as
  * {@code --data-dir} and {@code --output}.
  */
-@Command(mixinStandardHelpOptions = true, versionProvider = NodeAgent.Versions.class)
+@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
 abstract class AgentCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli

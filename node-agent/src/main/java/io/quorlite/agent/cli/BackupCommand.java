@@ -9,7 +9,7 @@ import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
@@ -139,9 +139,9 @@ final class BackupCommand extends GroupCommand {
 
         private void toFile(AdminClient node, Path target, @Nullable Passphrase passphrase) throws IOException {
             ProgressLines progress = new ProgressLines(this);
-            Path unfinished = BackupFile.temporaryPath(
+            Path unfinished = BackupFiles.temporaryPath(
                     passphrase == null ? target : target.resolveSibling(target.getFileName() + ".plain"));
-            BackupFile.createPrivate(unfinished);
+            BackupFiles.createPrivate(unfinished);
             unfinished.toFile().deleteOnExit(); // removes the partial backup if the command is interrupted
             try {
                 try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
@@ -295,7 +295,7 @@ final class BackupCommand extends GroupCommand {
             for (Path file : files) {
                 String size = Sizes.format(Files.size(file));
                 try {
-                    Backup backup = BackupFile.read(file);
+                    Backup backup = BackupFiles.read(file);
                     boolean encrypted = EncryptedBackup.isEncryptedBackup(file);
                     Map<String, Object> fields = fields(file, backup);
                     fields.put("encrypted", encrypted);
@@ -357,7 +357,7 @@ final class BackupCommand extends GroupCommand {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
-                if (Files.isRegularFile(file) && BackupFile.looksLikeBackup(file)) {
+                if (Files.isRegularFile(file) && BackupFiles.looksLikeBackup(file)) {
                     found.add(file);
                 }
             }

@@ -7,7 +7,7 @@ import io.quorlite.agent.backup.ScheduledFiles;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.backup.Passphrase;
@@ -104,7 +104,7 @@ final class BackupPruneCommand extends AgentCommand {
         List<Stored> stored = new ArrayList<>();
         for (Path file : candidates()) {
             try {
-                Stored one = new Stored(file, BackupFile.read(file));
+                Stored one = new Stored(file, BackupFiles.read(file));
                 if (all || ScheduledFiles.isScheduledBackup(one)) {
                     stored.add(one);
                 }
@@ -142,7 +142,7 @@ final class BackupPruneCommand extends AgentCommand {
     private boolean isIntact(Path file) throws IOException {
         try {
             if (!EncryptedBackup.isEncryptedBackup(file)) {
-                var unused = BackupFile.verify(file);
+                var unused = BackupFiles.verify(file);
             } else if (!trustEncrypted) {
                 EncryptedBackup.check(file, passphrase(file), Throttle.none());
             }

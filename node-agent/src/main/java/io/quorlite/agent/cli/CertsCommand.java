@@ -45,8 +45,8 @@ final class CertsCommand extends GroupCommand {
             }
             Instant now = Instant.now();
             status.authorities()
-                    .forEach(ca -> out().println("CA " + ca.pin() + "\n   " + ca.subject()
-                            + "  expires in " + left(ca.notAfter(), now)));
+                    .forEach(ca -> out().println("CA " + ca.pin() + "\n   " + ca.subject() + "  expires in "
+                            + left(ca.notAfter(), now)));
             TextTable table = new TextTable("NAME", "ROLE", "STORED ON", "SERIAL", "EXPIRES IN", "STATE");
             for (CertificateStatus one : status.certificates()) {
                 table.row(

@@ -72,8 +72,8 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
 
     static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
         AdminClient node = AdminClients.open(command);
-        long connectSeconds =
-                Math.max(1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL_TIMEOUT).toSeconds()));
+        long connectSeconds = Math.max(
+                1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL_TIMEOUT).toSeconds()));
         Map<String, String> options =
                 Map.of("create", String.valueOf(create), "connectTimeout", String.valueOf(connectSeconds));
         try {

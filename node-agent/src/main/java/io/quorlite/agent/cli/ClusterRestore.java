@@ -8,7 +8,7 @@ import io.quorlite.agent.http.Json;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ErrorTranslator;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestorePlan;
@@ -63,7 +63,10 @@ final class ClusterRestore {
     ExitCode run(boolean dryRun, RestoreOptions options) throws IOException, InterruptedException {
         VerifiedFile backup = VerifiedFile.of(file);
         String response = node.call(
-                "POST", RestoreRoute.PLAN + RestoreRoute.query(options), BackupFile.facts(file), command.timeout(CALL_TIMEOUT));
+                "POST",
+                RestoreRoute.PLAN + RestoreRoute.query(options),
+                BackupFiles.facts(file),
+                command.timeout(CALL_TIMEOUT));
         RestorePlan plan = Json.read(response, RestorePlan.class);
         require(plan, options);
         StoreContents current = plan.current();
@@ -78,7 +81,8 @@ final class ClusterRestore {
         changes.forEach(progress::say);
         Confirmation.ask(
                 command,
-                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + displayPath + "?");
+                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + displayPath
+                        + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
         report(revision, plan, backup, changes);
@@ -115,7 +119,7 @@ final class ClusterRestore {
 
     private void printDryRun(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
         boolean countable = !EtcdSnapshot.isEtcdSnapshot(file);
-        long keys = countable ? BackupFile.keys(file) : 0;
+        long keys = countable ? BackupFiles.keys(file) : 0;
         progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
                 + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
                 + Sizes.format(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()

@@ -115,7 +115,8 @@ final class DatabaseCommands {
                 lines.done("copied", summary(tables) + " to the database " + name);
                 transfer.compare();
                 lines.done("compared", summary(tables) + ": identical");
-                lines.say("To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption());
+                lines.say(
+                        "To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption());
                 lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
                 return ExitCode.OK;
             } catch (AgentException e) {

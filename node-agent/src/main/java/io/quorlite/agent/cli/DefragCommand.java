@@ -70,7 +70,8 @@ final class DefragCommand extends AgentCommand {
         Duration between = DurationText.parse("--pause", pause, "s");
         AdminClient node = AdminClients.open(this);
         ProgressLines progress = new ProgressLines(this);
-        List<Member> members = cluster ? defragmentAll(node, progress, between) : List.of(defragmentMember(node, null, progress));
+        List<Member> members =
+                cluster ? defragmentAll(node, progress, between) : List.of(defragmentMember(node, null, progress));
         boolean complete = members.stream().allMatch(Member::complete);
         progress.result("Defragmentation", Map.of("complete", complete, "members", members));
         if (!complete) {
@@ -83,7 +84,8 @@ final class DefragCommand extends AgentCommand {
         return complete ? ExitCode.OK : ExitCode.DEGRADED;
     }
 
-    private List<Member> defragmentAll(AdminClient node, ProgressLines progress, Duration between) throws InterruptedException {
+    private List<Member> defragmentAll(AdminClient node, ProgressLines progress, Duration between)
+            throws InterruptedException {
         List<Member> done = new ArrayList<>();
         Set<String> seen = new HashSet<>();
         boolean worked = false;
@@ -150,7 +152,8 @@ final class DefragCommand extends AgentCommand {
             long left = TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime());
             DefragRequest request = new DefragRequest(
                     member == null ? null : member.id(), Math.max(1, Math.min(left, STEP.toSeconds())));
-            DefragResult result = Json.read(node.call("POST", DefragRoute.PATH, request, STEP_TIMEOUT), DefragResult.class);
+            DefragResult result =
+                    Json.read(node.call("POST", DefragRoute.PATH, request, STEP_TIMEOUT), DefragResult.class);
             before = before < 0 ? result.bytesBefore() : before;
             if (result.complete() || System.nanoTime() - endNanos >= 0) {
                 String error = result.complete() ? null : "timed out before all unused space was reclaimed";

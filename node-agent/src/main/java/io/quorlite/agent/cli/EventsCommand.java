@@ -109,7 +109,8 @@ final class EventsCommand extends GroupCommand {
                 }
                 String done = request.dryRun() ? "found " : "deleted ";
                 progress.inProgress("events", done + events.summary(), events.all.size(), 0);
-                request = request.after(request.upToRevision() == null ? step.revision() : request.upToRevision(), step.next());
+                request = request.after(
+                        request.upToRevision() == null ? step.revision() : request.upToRevision(), step.next());
             }
         }
 
@@ -122,7 +123,9 @@ final class EventsCommand extends GroupCommand {
                 out().println("No matching events found.");
             } else {
                 out().print(events.byNamespace());
-                out().println((dryRun ? "Would delete " : "Deleted ") + events.summary() + (dryRun ? ", such as" : "."));
+                out().println((dryRun ? "Would delete " : "Deleted ")
+                        + events.summary()
+                        + (dryRun ? ", such as" : "."));
                 if (dryRun) {
                     events.all.stream().limit(KEYS_SHOWN_MAX).forEach(event -> out().println("  " + text(event.key())));
                 } else {

@@ -6,10 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** A command that has only sub-commands. */
-@Command(
-        mixinStandardHelpOptions = true,
-        versionProvider = NodeAgent.Versions.class,
-        synopsisSubcommandLabel = "COMMAND")
+@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class, synopsisSubcommandLabel = "COMMAND")
 abstract class GroupCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli

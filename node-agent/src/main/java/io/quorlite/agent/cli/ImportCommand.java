@@ -9,7 +9,7 @@ import io.quorlite.agent.copy.Source;
 import io.quorlite.agent.copy.Sources;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.datastore.HeapLimits;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.mvcc.Bytes;
@@ -114,8 +114,8 @@ final class ImportCommand extends AgentCommand {
         long behind = steps.warnOfRevisions(
                 comparison, "Alternatively, first raise this cluster's revision above the source's:");
         if (behind > 0) {
-            long bump = behind + BackupFile.REVISIONS_SKIPPED;
-            boolean clockSuffices = comparison.revision() < BackupFile.REVISIONS_SKIPPED;
+            long bump = behind + BackupFiles.REVISIONS_SKIPPED;
+            boolean clockSuffices = comparison.revision() < BackupFiles.REVISIONS_SKIPPED;
             steps.say("    node-agent backup create -f moved.db" + global.dataDirOption());
             steps.say("    node-agent restore moved.db --yes" + global.dataDirOption()
                     + (clockSuffices ? "" : " --bump-revision " + bump));

@@ -76,7 +76,8 @@ final class InitCommand extends AgentCommand {
             setup.write();
             status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         } catch (IOException | RuntimeException e) {
-            boolean stillStarting = e instanceof AgentException error && error.code().equals("TIMEOUT");
+            boolean stillStarting =
+                    e instanceof AgentException error && error.code().equals("TIMEOUT");
             if (!stillStarting) {
                 rollBack(folder, hadCertificates);
             }

@@ -158,7 +158,10 @@ final class JoiningNode {
         if (cluster == null || self == null || snapshot.bytes() > 0) {
             if (snapshot.bytes() > 0) {
                 progress.inProgress(
-                        "snapshot", copying(snapshot.bytes(), snapshot.totalBytes()), snapshot.bytes(), snapshot.totalBytes());
+                        "snapshot",
+                        copying(snapshot.bytes(), snapshot.totalBytes()),
+                        snapshot.bytes(),
+                        snapshot.totalBytes());
             } else {
                 progress.inProgress("waiting", "waiting for the cluster's data", 0, 0);
             }

@@ -9,7 +9,7 @@ import io.quorlite.agent.tables.FileKeys;
 import io.quorlite.agent.tables.KeySource;
 import io.quorlite.agent.tables.NodeKeys;
 import io.quorlite.agent.tables.ScratchSpace;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EtcdSnapshot;
 import io.quorlite.directory.DirectoryInUseException;
@@ -115,7 +115,7 @@ final class KeySources {
                         },
                         prefix);
             }
-            var unused = BackupFile.read(decrypted.file()); // rejects a file that is not a backup or is truncated
+            var unused = BackupFiles.read(decrypted.file()); // rejects a file that is not a backup or is truncated
             return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
         } catch (DamagedBackupException e) {
             throw BackupCommand.corrupt(file, e);

@@ -1,19 +1,17 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.config.Version;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.IVersionProvider;
 
 /** The root {@code node-agent} command. Its subcommands are listed in the order in which users typically need them. */
 @Command(
         name = "node-agent",
         description = "Runs and manages a node of Quorlite, a replicated datastore with an etcd v3 API.",
         mixinStandardHelpOptions = true,
-        versionProvider = NodeAgent.Versions.class,
+        versionProvider = VersionProvider.class,
         synopsisSubcommandLabel = "COMMAND")
 final class NodeAgent {
     private static final List<Sub> COMMANDS = List.of(
@@ -89,18 +87,5 @@ final class NodeAgent {
 
     static boolean isCommand(String firstArgument) {
         return COMMANDS.stream().anyMatch(sub -> sub.name.equals(firstArgument));
-    }
-
-    /**
-     * Provides the output of {@code --version}: this binary's version and the etcd version that it reports to clients.
-     */
-    static final class Versions implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {
-                "node-agent " + Version.current() + " (etcd API " + io.quorlite.etcd.EtcdServerConfig.DEFAULT_VERSION
-                        + ")"
-            };
-        }
     }
 }

@@ -12,7 +12,7 @@ import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.RestoreOptions;
 import io.quorlite.backup.RestoreRevision;
@@ -138,7 +138,7 @@ final class RestoreCommand extends AgentCommand {
         BackupFacts facts;
         StoreContents contents;
         try {
-            facts = BackupFile.facts(decrypted.file());
+            facts = BackupFiles.facts(decrypted.file());
             contents = StoreContents.of(decrypted.file());
         } catch (DamagedBackupException e) {
             throw BackupCommand.corrupt(file, e);

@@ -196,7 +196,8 @@ final class TrainingRun {
         Host joiningNode = new Host("newcomer");
         executeOrThrow(joiningNode.commandLine("join", token, "--no-start"));
         begin(joiningNode);
-        executeOrThrow(joiningNode.commandLine("join", token)); // this second join finds the node running and waits until it has a role
+        executeOrThrow(joiningNode.commandLine(
+                "join", token)); // this second join finds the node running and waits until it has a role
         for (Host member : List.of(first, joiningNode)) {
             call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
         }
@@ -226,7 +227,8 @@ final class TrainingRun {
     }
 
     private String token(Host member) {
-        return executeOrThrow("add-node", "-o", "quiet", "--data-dir", member.data().toString())
+        return executeOrThrow(
+                        "add-node", "-o", "quiet", "--data-dir", member.data().toString())
                 .strip();
     }
 

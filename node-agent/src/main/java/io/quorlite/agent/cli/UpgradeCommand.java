@@ -13,10 +13,10 @@ import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.refusal.Suggestion;
-import io.quorlite.agent.upgrade.UpgradeStateFile;
 import io.quorlite.agent.upgrade.NodeUpgrade;
 import io.quorlite.agent.upgrade.UpgradeListener;
 import io.quorlite.agent.upgrade.UpgradeState;
+import io.quorlite.agent.upgrade.UpgradeStateFile;
 import io.quorlite.agent.upgrade.UpgradeStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -47,7 +47,8 @@ final class UpgradeCommand extends AgentCommand {
 
     @Override
     ExitCode execute() throws Exception {
-        Optional<UpgradeState> change = global.endpoint == null ? new UpgradeStateFile(folder()).read() : Optional.empty();
+        Optional<UpgradeState> change =
+                global.endpoint == null ? new UpgradeStateFile(folder()).read() : Optional.empty();
         if (change.isPresent() && change.get().isInProgress()) {
             throw new AgentException(
                     ExitCode.DEGRADED,
@@ -93,7 +94,8 @@ final class UpgradeCommand extends AgentCommand {
     private static String next(UpgradeStatus upgradeStatus, GlobalOptions global) {
         return upgradeStatus.next().isEmpty()
                 ? upgradeStatus.text()
-                : SuggestedCommands.withNodeOptions(upgradeStatus.text() + " " + suggestion(upgradeStatus), global, false);
+                : SuggestedCommands.withNodeOptions(
+                        upgradeStatus.text() + " " + suggestion(upgradeStatus), global, false);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.EtcdSnapshot;
 import java.io.IOException;
@@ -30,7 +31,7 @@ record VerifiedFile(
         try {
             return EtcdSnapshot.isEtcdSnapshot(file)
                     ? of(file, EtcdSnapshot.verify(file))
-                    : of(file, BackupFile.verify(file));
+                    : of(file, BackupFiles.verify(file));
         } catch (DamagedBackupException e) {
             throw BackupCommand.corrupt(file, e);
         }

@@ -15,7 +15,7 @@ final class VersionCommand extends AgentCommand {
         } else if (global.output == OutputForm.QUIET) {
             out().println(Version.current());
         } else {
-            out().println(new NodeAgent.Versions().getVersion()[0]);
+            out().println(new VersionProvider().getVersion()[0]);
         }
         return ExitCode.OK;
     }

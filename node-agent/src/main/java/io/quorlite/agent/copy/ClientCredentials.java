@@ -27,7 +27,8 @@ public record ClientCredentials(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable EtcdLogin login) {
-    public ClientCredentials(String option, @Nullable Path caCertificate, @Nullable Path certificate, @Nullable Path key) {
+    public ClientCredentials(
+            String option, @Nullable Path caCertificate, @Nullable Path certificate, @Nullable Path key) {
         this(option, caCertificate, certificate, key, null);
     }
 

@@ -124,7 +124,10 @@ public final class Copier {
                 if (targetEntry != null) {
                     digest.add(targetEntry);
                 }
-                if (sourceEntry != null && targetEntry != null && sourceEntry.hasSameContent(targetEntry) && hasSufficientTtl(sourceEntry)) {
+                if (sourceEntry != null
+                        && targetEntry != null
+                        && sourceEntry.hasSameContent(targetEntry)
+                        && hasSufficientTtl(sourceEntry)) {
                     equal++;
                 } else if (hasExpired(sourceEntry, targetEntry)) {
                     expired++;
@@ -132,7 +135,8 @@ public final class Copier {
                 } else {
                     Entry either = Objects.requireNonNull(sourceEntry == null ? targetEntry : sourceEntry);
                     long written = sourceEntry == null ? wanted.revision() : sourceEntry.revision();
-                    boolean changedAfterCopy = written > copiedRevision && (targetEntry == null || target.wrote(targetEntry));
+                    boolean changedAfterCopy =
+                            written > copiedRevision && (targetEntry == null || target.wrote(targetEntry));
                     (changedAfterCopy ? changed : wrong).add(either.name());
                 }
                 progress.accept(++seen);
@@ -175,7 +179,9 @@ public final class Copier {
         }
         // The target also reports a lease as expired if it was never granted there. That happens for keys written to
         // the source after the copy, so exclude those.
-        return sourceEntry.isLeased() && sourceEntry.revision() <= copiedRevision && target.hasExpired(sourceEntry.lease());
+        return sourceEntry.isLeased()
+                && sourceEntry.revision() <= copiedRevision
+                && target.hasExpired(sourceEntry.lease());
     }
 
     /**

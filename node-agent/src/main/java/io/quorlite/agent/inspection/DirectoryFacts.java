@@ -80,7 +80,8 @@ public record DirectoryFacts(DataFolder folder) {
 
     private static String described(Path file) {
         try {
-            PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            PosixFileAttributes attributes =
+                    Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return String.format(
                     "%s%s %-10s %12d %s %s%n",
                     attributes.isDirectory() ? "d" : attributes.isSymbolicLink() ? "l" : "-",

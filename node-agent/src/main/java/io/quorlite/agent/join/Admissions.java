@@ -163,7 +163,8 @@ public final class Admissions {
      *     checks must be repeated
      */
     private @Nullable JoinGrant attempt(CheckedRequest request, String from, long nowNanos) {
-        long conflictVersion = records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
+        long conflictVersion =
+                records.get(CONFLICT_RECORD).map(SystemRecord::version).orElse(0L);
         JoinTokens.Found token = tokens.verified(request.tokenId(), request.secret())
                 .orElseThrow(() -> unknownToken(request, from, nowNanos));
         long earlier = preconditions.earlierMemberId(request, token.token()).orElse(0L);
@@ -184,7 +185,8 @@ public final class Admissions {
         if (earlier == 0 || records.get(PendingJoin.recordName(memberId)).isPresent()) {
             changes.add(new Change(PendingJoin.recordName(memberId), PkiRecordJson.write(joining(request, memberId))));
         }
-        List<Condition> conditions = new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, conflictVersion), token.unchanged()));
+        List<Condition> conditions =
+                new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, conflictVersion), token.unchanged()));
         if (isOlder(request.version())) {
             // Make this join conflict with a concurrent upgrade finalization, which might enable features that the
             // older joining node does not understand.
@@ -206,7 +208,9 @@ public final class Admissions {
     private boolean isOlder(String theirs) {
         Optional<Release> joiningVersion = Release.of(theirs);
         Optional<Release> own = Release.of(settings.version());
-        return joiningVersion.isPresent() && own.isPresent() && joiningVersion.get().compareTo(own.get()) < 0;
+        return joiningVersion.isPresent()
+                && own.isPresent()
+                && joiningVersion.get().compareTo(own.get()) < 0;
     }
 
     private AgentException unknownToken(CheckedRequest request, String from, long nowNanos) {

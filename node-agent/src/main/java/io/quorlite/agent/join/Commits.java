@@ -57,7 +57,10 @@ final class Commits {
                         "To find the cause: node-agent status");
             default ->
                 new AgentException(
-                        ExitCode.INTERNAL_ERROR, datastoreError.kind().name(), String.valueOf(datastoreError.getMessage()), "");
+                        ExitCode.INTERNAL_ERROR,
+                        datastoreError.kind().name(),
+                        String.valueOf(datastoreError.getMessage()),
+                        "");
         };
     }
 

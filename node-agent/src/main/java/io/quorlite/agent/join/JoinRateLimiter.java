@@ -28,7 +28,9 @@ final class JoinRateLimiter {
 
     synchronized boolean isExceeded(String address, long nowNanos) {
         Failures failures = wrong.get(address);
-        return failures != null && nowNanos - failures.sinceNanos < SECOND_NANOS && failures.count >= FAILURES_PER_SECOND_MAX;
+        return failures != null
+                && nowNanos - failures.sinceNanos < SECOND_NANOS
+                && failures.count >= FAILURES_PER_SECOND_MAX;
     }
 
     synchronized void wrong(String address, long nowNanos) {

@@ -76,7 +76,7 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
 
     /** Logs the error with which the node exits or fails to start. */
     public static void logFatal(AgentException error, Throwable failure) {
-        LoggerFactory.getLogger(RunningNode.class)
+        LoggerFactory.getLogger(AgentLogging.class)
                 .atError()
                 .setCause(failure instanceof AgentException ? null : failure)
                 .addKeyValue("code", error.code())

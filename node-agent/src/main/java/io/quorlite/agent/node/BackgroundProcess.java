@@ -240,7 +240,8 @@ public final class BackgroundProcess {
     public static AgentException startFailure(int exitValue, List<String> lines, String log) {
         ExitCode exitCode = ExitCode.of(exitValue) == ExitCode.OK ? ExitCode.INTERNAL_ERROR : ExitCode.of(exitValue);
         int exitMessageStart = lines.size();
-        while (exitMessageStart > 0 && !LOG_LINE.matcher(lines.get(exitMessageStart - 1)).find()) {
+        while (exitMessageStart > 0
+                && !LOG_LINE.matcher(lines.get(exitMessageStart - 1)).find()) {
             exitMessageStart--;
         }
         // Report only the error message that the process printed on exit. After an internal error, report the preceding

@@ -25,7 +25,8 @@ final class JdkLogBridge extends Handler {
 
     @Override
     public void publish(LogRecord logRecord) {
-        org.slf4j.Logger log = LoggerFactory.getLogger(logRecord.getLoggerName() == null ? "jdk" : logRecord.getLoggerName());
+        org.slf4j.Logger log =
+                LoggerFactory.getLogger(logRecord.getLoggerName() == null ? "jdk" : logRecord.getLoggerName());
         int level = logRecord.getLevel().intValue();
         LoggingEventBuilder line = level >= Level.SEVERE.intValue()
                 ? log.atError()

@@ -136,9 +136,12 @@ final class Node implements AutoCloseable {
                         settings.name(),
                         folder.staging(),
                         BackupSettings.of(configuration, settings.dataDirectory())));
-        AutoCompaction compaction = register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
+        AutoCompaction compaction =
+                register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
         RunningConfiguration running = new RunningConfiguration(
-                configuration, reloader, reloadableSettings(store, backupScheduler, compaction, settings.dataDirectory()));
+                configuration,
+                reloader,
+                reloadableSettings(store, backupScheduler, compaction, settings.dataDirectory()));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));

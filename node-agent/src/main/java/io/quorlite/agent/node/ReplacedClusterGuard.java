@@ -89,7 +89,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
             }
         }
         Peers peers = Peers.read(folder);
-        Optional<Successor> successor = peers.clusterId().equals(clusterId) ? splitBrainCheck.find(peers) : Optional.empty();
+        Optional<Successor> successor =
+                peers.clusterId().equals(clusterId) ? splitBrainCheck.find(peers) : Optional.empty();
         if (successor.isPresent()) {
             throw markReplaced(folder, new Marker(clusterId, successor.get()));
         }

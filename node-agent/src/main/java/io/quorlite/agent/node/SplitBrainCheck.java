@@ -96,7 +96,9 @@ final class SplitBrainCheck {
                 secured.setEnabledProtocols(new String[] {"TLSv1.3"});
                 secured.startHandshake();
                 Certificate presented = secured.getSession().getPeerCertificates()[0];
-                return presented instanceof X509Certificate certificate ? successor(certificate, peer, clusterId) : null;
+                return presented instanceof X509Certificate certificate
+                        ? successor(certificate, peer, clusterId)
+                        : null;
             }
         }
     }

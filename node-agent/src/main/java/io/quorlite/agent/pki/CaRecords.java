@@ -98,13 +98,9 @@ public final class CaRecords {
     }
 
     static CaRecord encrypted(ClusterCa ca, KeyEncryptionKey kek, State state) {
-        Bytes key = EncryptedKey.encrypt(
-                kek, Pem.of(ca.key()).getBytes(StandardCharsets.UTF_8), purpose(ca.pin()));
+        Bytes key = EncryptedKey.encrypt(kek, Pem.of(ca.key()).getBytes(StandardCharsets.UTF_8), purpose(ca.pin()));
         return new CaRecord(
-                Pem.of(List.of(ca.certificate())),
-                Base64.getEncoder().encodeToString(key.unsafeArray()),
-                state,
-                null);
+                Pem.of(List.of(ca.certificate())), Base64.getEncoder().encodeToString(key.unsafeArray()), state, null);
     }
 
     private static String purpose(SpkiPin pin) {
@@ -217,19 +213,13 @@ public final class CaRecords {
     }
 
     static Issue issue(
-            ClusterCa ca,
-            PublicKey key,
-            LeafIdentity identity,
-            long keptBy,
-            RenewalSettings settings,
-            Instant now)
+            ClusterCa ca, PublicKey key, LeafIdentity identity, long keptBy, RenewalSettings settings, Instant now)
             throws CertificateException {
         X509Certificate certificate =
                 LeafCertificates.issue(ca, key, identity, settings.hosts(), settings.lifetime(), now);
         return new Issue(
                 List.of(certificate, ca.certificate()),
-                IssuedCertificate.of(certificate, identity, ca.pin(), keptBy)
-                        .recordChange());
+                IssuedCertificate.of(certificate, identity, ca.pin(), keptBy).recordChange());
     }
 
     /** Returns the ID of the member whose directory stores the certificate's private key, or empty if unknown. */
@@ -242,9 +232,8 @@ public final class CaRecords {
 
     /** Returns the {@link #issued} certificates that have not expired and whose CA is still trusted. */
     public List<IssuedCertificate> valid(Instant now) {
-        Set<String> trustedCas = trusted().stream()
-                .map(ca -> SpkiPin.of(ca).toString())
-                .collect(Collectors.toSet());
+        Set<String> trustedCas =
+                trusted().stream().map(ca -> SpkiPin.of(ca).toString()).collect(Collectors.toSet());
         return issued().stream()
                 .filter(issued -> !issued.isExpired(now) && trustedCas.contains(issued.issuer()))
                 .toList();

@@ -48,9 +48,8 @@ public final class KeyEncryptionKeys {
         for (SystemRecord found : records.list(CaRecords.CA_RECORDS)) {
             CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
             if (ca.state() == State.SIGNS) {
-                return find(ca)
-                        .orElseThrow(() -> new CertificateException(
-                                "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
+                return find(ca).orElseThrow(() -> new CertificateException(
+                        "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
             }
         }
         throw new CertificateException("the cluster's CA has not been replicated to this node yet");

@@ -70,12 +70,7 @@ public final class LeafCertificates {
      * @param lifetime the validity period from {@code now}, capped at the CA's expiry
      */
     public static X509Certificate issue(
-            ClusterCa ca,
-            PublicKey key,
-            LeafIdentity identity,
-            List<String> hosts,
-            Duration lifetime,
-            Instant now)
+            ClusterCa ca, PublicKey key, LeafIdentity identity, List<String> hosts, Duration lifetime, Instant now)
             throws CertificateException {
         Instant caExpiry = ca.certificate().getNotAfter().toInstant();
         Instant end = now.plus(lifetime);

@@ -123,8 +123,7 @@ public final class NodeSecurity implements AutoCloseable {
      *
      * @param ca a CA supplied by the user; null to generate one
      */
-    public void initialise(
-            SystemRecords records, @Nullable ClusterCa ca, LeafIdentity self, RenewalSettings settings)
+    public void initialise(SystemRecords records, @Nullable ClusterCa ca, LeafIdentity self, RenewalSettings settings)
             throws IOException, CertificateException {
         CaRecords authorities = new CaRecords(records);
         if (directory.hasKeyEncryptionKey()) {

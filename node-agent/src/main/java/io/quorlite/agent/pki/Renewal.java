@@ -358,8 +358,7 @@ final class Renewal implements AutoCloseable {
 
     /** Logs a daily warning in the last 60 days before the CA expires, because its expiry disconnects all clients. */
     private void warnOfCaExpiry() {
-        Instant end =
-                signing().map(ca -> ca.getNotAfter().toInstant()).orElse(Instant.MAX);
+        Instant end = signing().map(ca -> ca.getNotAfter().toInstant()).orElse(Instant.MAX);
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
         if (end.minus(CA_EXPIRY_WARNING).isBefore(clock.instant()) && !today.equals(lastCaWarning)) {
             lastCaWarning = today;

@@ -130,7 +130,8 @@ public final class Revocations {
      * certificate even after it has expired.
      */
     List<Change> expiredDeletions() {
-        Instant localCutoff = clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
+        Instant localCutoff =
+                clock.instant().minus(PeerIdentityCheck.EXPIRY_GRACE).minus(PeerIdentityCheck.EXPIRY_GRACE);
         Instant clusterCutoff = secondLatestStart();
         Instant cutoff = localCutoff.isBefore(clusterCutoff) ? localCutoff : clusterCutoff;
         List<Change> changes = new ArrayList<>();

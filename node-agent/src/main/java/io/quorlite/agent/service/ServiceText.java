@@ -90,7 +90,8 @@ final class ServiceText {
                 ? WORDS.matcher(line.substring(VARIABLES.length()))
                         .results()
                         .map(MatchResult::group)
-                        .filter(word -> INSTALLATION_VARIABLES.stream().noneMatch(word.replaceFirst("^[\"']", "")::startsWith))
+                        .filter(word ->
+                                INSTALLATION_VARIABLES.stream().noneMatch(word.replaceFirst("^[\"']", "")::startsWith))
                         .map(word -> VARIABLES + word)
                 : Stream.empty();
     }

@@ -111,7 +111,8 @@ final class Requirements {
                     "Reinstall that version at the same path.");
         }
         List<String> commandLine = new ArrayList<>(former.command());
-        commandLine.addAll(List.of("config", "validate", "--data-dir", folder.root().toString()));
+        commandLine.addAll(
+                List.of("config", "validate", "--data-dir", folder.root().toString()));
         ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
         former.setEnvironment(builder.environment());
         Process process = builder.start();

@@ -134,7 +134,8 @@ final class UpgradeCoordinator {
         return "the node timed out or has no leader";
     }
 
-    private static Optional<String> reasonToWait(UpgradeLock upgradeLock, ClusterStatus status, String self, String version) {
+    private static Optional<String> reasonToWait(
+            UpgradeLock upgradeLock, ClusterStatus status, String self, String version) {
         OptionalInt other = upgradeLock.otherHolder();
         if (other.isPresent()) {
             List<String> names = inOrder(status);

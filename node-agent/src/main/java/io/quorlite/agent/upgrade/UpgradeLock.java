@@ -86,7 +86,8 @@ final class UpgradeLock implements AutoCloseable {
     }
 
     void release() {
-        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
+        LeaseRevokeRequest request =
+                LeaseRevokeRequest.newBuilder().setID(LEASE).build();
         var unused = node.withRetries(() -> isDone(() -> node.leases().leaseRevoke(request), Status.Code.NOT_FOUND));
     }
 

@@ -40,8 +40,7 @@ public record UpgradeState(
      */
     public record Failure(ExitCode exitCode, String code, String message, String hint) {
         static Failure of(AgentException error) {
-            return new Failure(
-                    error.exitCode(), error.code(), String.valueOf(error.getMessage()), error.hint());
+            return new Failure(error.exitCode(), error.code(), String.valueOf(error.getMessage()), error.hint());
         }
     }
 

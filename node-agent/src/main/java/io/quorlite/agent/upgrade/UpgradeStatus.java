@@ -40,8 +40,9 @@ public record UpgradeStatus(State state, String text, String next) {
                 .flatMap(Optional::stream)
                 .max(Release::compareTo)
                 .orElse(cluster);
-        Release goal =
-                Release.of(binaryVersion).filter(own -> own.compareTo(newest) > 0).orElse(newest);
+        Release goal = Release.of(binaryVersion)
+                .filter(own -> own.compareTo(newest) > 0)
+                .orElse(newest);
         List<String> behind = status.members().stream()
                 .filter(member -> isBehind(member.version(), goal))
                 .map(MemberStatus::name)

@@ -2,7 +2,7 @@ package io.quorlite.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -54,7 +54,7 @@ class BackupSchedulerTest {
             assertThat(again.file()).endsWith(".db.enc");
             Path encrypted = Path.of(String.valueOf(again.file()));
             assertThat(EncryptedBackup.isEncryptedBackup(encrypted)).isTrue();
-            assertThat(BackupFile.read(encrypted).revision()).isEqualTo(again.revision());
+            assertThat(BackupFiles.read(encrypted).revision()).isEqualTo(again.revision());
             keeper.close();
             assertThat(folder.resolve("data/staging")).isEmptyDirectory();
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.backup.Retention.Stored;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.BackupFiles;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import java.io.IOException;
@@ -68,7 +68,7 @@ class ScheduledFilesTest {
             Path byHand = Files.copy(first, backups.resolve("by-hand.db"));
             Path anothers = Files.copy(first, backups.resolve("scheduled-00000000-20300101-000000.db"));
             Path damaged = Files.writeString(files.next(NOW.plusSeconds(1), false), "damaged");
-            Path cutShort = Files.createFile(BackupFile.temporaryPath(files.next(NOW.plusSeconds(2), false)));
+            Path cutShort = Files.createFile(BackupFiles.temporaryPath(files.next(NOW.plusSeconds(2), false)));
             Path second = files.next(NOW.plusSeconds(3), false);
             store.backup(second);
 

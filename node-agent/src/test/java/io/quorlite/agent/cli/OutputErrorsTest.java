@@ -27,7 +27,8 @@ class OutputErrorsTest {
 
     @Test
     void reportsFullDiskAsNoSpace() {
-        assertThat(OutputErrors.toException("No space left on device").exitCode()).isEqualTo(ExitCode.NO_SPACE);
+        assertThat(OutputErrors.toException("No space left on device").exitCode())
+                .isEqualTo(ExitCode.NO_SPACE);
         assertThat(OutputErrors.toException("Input/output error").exitCode()).isEqualTo(ExitCode.INTERNAL_ERROR);
     }
 }

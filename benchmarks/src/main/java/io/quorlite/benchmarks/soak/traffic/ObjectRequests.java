@@ -76,7 +76,8 @@ final class ObjectRequests {
             there = response.getKvsCount() > 0;
             boolean right = there ? object.confirmedBy(response.getKvs(0)).isPresent() : object.mayBeAbsent();
             if (!right) {
-                alarm.raise(api.name() + " returned " + found(response) + " for a key whose expected state is " + object);
+                alarm.raise(
+                        api.name() + " returned " + found(response) + " for a key whose expected state is " + object);
             }
             after = there ? object.confirmedBy(response.getKvs(0)).orElse(object) : object;
         } finally {

@@ -60,8 +60,11 @@ public final class Traffic implements AutoCloseable {
             workers.add(new ThreadPoolExecutor(
                     WORKERS, WORKERS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), new Skip()));
         }
-        long revision =
-                clients.get(0).kv().range(ApiServerRequests.get("/")).getHeader().getRevision();
+        long revision = clients.get(0)
+                .kv()
+                .range(ApiServerRequests.get("/"))
+                .getHeader()
+                .getRevision();
         this.expiries = new Expiries(alarm, eventSeconds);
         this.watchChecker = new WatchChecker(alarm, revision, expiries);
         this.mix = new Mix(alarm, watchChecker, expiries);

@@ -79,13 +79,14 @@ public final class LeaseBoundsChecker implements Checker {
         for (Operation observation : leaseHistory.observations()) {
             boolean alive = LeaseHistory.seconds(observation) > 0;
             if (alive && observation.callNanos() > dueNanos) {
-                findings.add("lease " + leaseHistory.id() + " still exists " + millis(observation.callNanos() - dueNanos)
-                        + " after it should have expired: " + observation);
+                findings.add("lease " + leaseHistory.id() + " still exists "
+                        + millis(observation.callNanos() - dueNanos) + " after it should have expired: " + observation);
             } else if (!alive
                     && !leaseHistory.mayBeRevokedBefore(observation.returnIndex())
                     && observation.returnNanos() < leaseHistory.earliestExpiryNanos(observation.callIndex())) {
                 findings.add("lease " + leaseHistory.id() + " expired "
-                        + millis(leaseHistory.earliestExpiryNanos(observation.callIndex()) - observation.returnNanos()) + " too early: "
+                        + millis(leaseHistory.earliestExpiryNanos(observation.callIndex()) - observation.returnNanos())
+                        + " too early: "
                         + observation);
             }
         }
@@ -108,8 +109,8 @@ public final class LeaseBoundsChecker implements Checker {
         }
         List<String> left = LeaseKeys.attached(replay.log().state(revision), leaseHistory.id());
         if (!left.isEmpty()) {
-            findings.add("lease " + leaseHistory.id() + " should have expired at " + millis(dueNanos) + ", but its keys " + left
-                    + " still exist at revision " + revision);
+            findings.add("lease " + leaseHistory.id() + " should have expired at " + millis(dueNanos)
+                    + ", but its keys " + left + " still exist at revision " + revision);
         }
     }
 

@@ -35,7 +35,8 @@ final class LeaseHistory {
             } else if (operation.request() instanceof StoreRequest.LeaseKeepAlive keepAlive) {
                 LeaseHistory leaseHistory = lives.get(keepAlive.id());
                 if (leaseHistory != null) {
-                    (operation.isOk() && seconds(operation) <= 0 ? leaseHistory.observations : leaseHistory.renewals).add(operation);
+                    (operation.isOk() && seconds(operation) <= 0 ? leaseHistory.observations : leaseHistory.renewals)
+                            .add(operation);
                 }
             } else if (operation.request() instanceof StoreRequest.LeaseTimeToLive query && operation.isOk()) {
                 LeaseHistory leaseHistory = lives.get(query.id());

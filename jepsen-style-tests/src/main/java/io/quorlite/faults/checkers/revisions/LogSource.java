@@ -54,7 +54,9 @@ record LogSource(Watch watch, long from, long to, NavigableMap<Long, ReportedRev
             for (RecordedEvent event : message.events()) {
                 List<RecordedEvent> reported = List.of(event.withoutPrevKv());
                 revisions.merge(
-                        event.revision(), new ReportedRevision(message.index(), reported), (known, one) -> known.plus(one.events()));
+                        event.revision(),
+                        new ReportedRevision(message.index(), reported),
+                        (known, one) -> known.plus(one.events()));
                 to = Math.max(to, event.revision());
             }
             unfinished = message.is(Kind.EVENTS) ? message.heard().fragment() : unfinished;
