@@ -16,6 +16,7 @@
   <modules>
     <module>datastore-bom</module>
     <module>datastore-core/raft-engine</module>
+    <module>datastore-sql-protocol</module>
     <module>datastore-jdbc</module>
     <module>datastore-client</module>
     <module>datastore-core</module>
@@ -51,6 +52,8 @@
     <archunit.version>1.5.0</archunit.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <!-- the name of a JAR on the Java module path; each module sets its own -->
+    <module.name/>
     <test.heap>1g</test.heap>
     <!-- Tests finish before C2 would pay off. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
@@ -74,6 +77,8 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-raft-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><version>${project.version}</version></dependency>
@@ -84,6 +89,7 @@
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>jepsen-style-tests</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -150,7 +156,10 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
           <configuration>
             <skipIfEmpty>true</skipIfEmpty>
-            <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
+            <archive>
+              <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+              <manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries>
+            </archive>
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version></plugin>
@@ -166,7 +175,7 @@
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
-            <excludePackageNames>io.quorlite.etcd.proto.*</excludePackageNames>
+            <excludePackageNames>*.internal:*.internal.*:io.quorlite.etcd.proto.*</excludePackageNames>
           </configuration>
           <executions><execution><id>javadoc</id><phase>${sources.phase}</phase><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
@@ -281,6 +290,7 @@
         <module>format.xml</module>
         <module>test-support</module>
         <module>jepsen-style-tests</module>
+        <module>system-tests</module>
         <module>benchmarks</module>
       </modules>
     </profile>
@@ -311,6 +321,8 @@
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <!-- A baseline lacks the release's internal classes, which private methods still name. -->
+                <ignoreMissingClassesByRegularExpressions><pattern>io\.quorlite\..*</pattern></ignoreMissingClassesByRegularExpressions>
                 <skipHtmlReport>true</skipHtmlReport>
                 <skipMarkdownReport>true</skipMarkdownReport>
                 <skipXmlReport>true</skipXmlReport>
@@ -347,7 +359,7 @@
       </properties>
     </profile>
 
-    <!-- -Pkubernetes: only the tests with real API servers, in jepsen-style-tests -->
+    <!-- -Pkubernetes: only the tests with real API servers, in system-tests -->
     <profile>
       <id>kubernetes</id>
       <properties><skipTests>true</skipTests></properties>

@@ -13,6 +13,7 @@
   <description>Load generators that compare Quorlite with etcd, dqlite and SQLite, and JMH microbenchmarks.</description>
 
   <properties>
+    <module.name>io.quorlite.benchmarks</module.name>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- used only in a source checkout -->
     <jmh.version>1.37</jmh.version>
   </properties>

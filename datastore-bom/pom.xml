@@ -19,6 +19,7 @@
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>datastore-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-raft-engine</artifactId><version>${project.version}</version></dependency>

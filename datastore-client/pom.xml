@@ -12,9 +12,14 @@
   <name>Quorlite: JDBC network client</name>
   <description>The JDBC driver's gRPC transport, for applications that connect to a remote cluster instead of embedding a member.</description>
 
+  <properties>
+    <module.name>io.quorlite.remote</module.name>
+  </properties>
+
   <!-- every dependency here can conflict with the versions in users' applications -->
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>The replicated datastore as a library: MVCC key-value state machine on SQLite, replicated over Raft.</description>
 
   <properties>
+    <module.name>io.quorlite.datastore</module.name>
     <!-- this module's tests mostly wait, and use little CPU -->
     <test.forks>6</test.forks>
     <test.order>reversealphabetical</test.order>
@@ -21,6 +22,7 @@
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-raft-engine</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -37,7 +39,7 @@
           <execution>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>io/quorlite/tls/TestCa*</include><include>io/quorlite/backup/TestEncryption*</include></includes>
+              <includes><include>io/quorlite/tls/TestCa*</include><include>io/quorlite/internal/backup/TestEncryption*</include></includes>
             </configuration>
           </execution>
         </executions>
@@ -56,7 +58,7 @@
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
         <!-- SessionContract, for testing the session implementations -->
-        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

@@ -13,22 +13,24 @@
   <description>The JDBC driver for Quorlite's replicated SQLite databases. Needs datastore-core (embedded) or datastore-client (remote).</description>
 
   <properties>
+    <module.name>io.quorlite.jdbc</module.name>
     <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- the contract tests that other modules run on their Session implementations -->
+      <!-- the tests with JDBC frameworks, which other modules repeat on a real cluster -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
             <goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/quorlite/jdbc/session/**</include><include>io/quorlite/jdbc/frameworks/**</include></includes></configuration>
+            <configuration><includes><include>io/quorlite/jdbc/frameworks/**</include></includes></configuration>
           </execution>
         </executions>
       </plugin>
@@ -45,6 +47,7 @@
       <id>tests</id>
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

@@ -13,6 +13,7 @@
   <description>An in-process cluster for testing applications that embed Quorlite. Tests can kill and partition its members.</description>
 
   <properties>
+    <module.name>io.quorlite.testkit</module.name>
     <test.forks>4</test.forks>
     <test.order>reversealphabetical</test.order>
   </properties>
@@ -39,6 +40,7 @@
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
         <!-- contract tests that compare sessions with plain SQLite -->
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

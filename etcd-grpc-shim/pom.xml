@@ -13,6 +13,7 @@
   <description>Serves a Quorlite datastore to clients through the etcd v3 API, over gRPC and HTTP, and serves remote JDBC sessions.</description>
 
   <properties>
+    <module.name>io.quorlite.etcd</module.name>
     <!-- this module's tests spend about half of their time waiting -->
     <test.forks>3</test.forks>
     <test.order>reversealphabetical</test.order>
@@ -20,8 +21,9 @@
 
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
-    <!-- the stream format of remote SQL sessions -->
-    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
+    <!-- The server uses no class of the client. Applications of release 0.2 got jdbc:quorlite:// URLs through this dependency, so it stays at run time. -->
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <!-- gRPC reflection, for tools such as grpcurl -->
@@ -60,6 +62,7 @@
       <dependencies>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -13,14 +13,9 @@
   <description>System tests, and a harness that checks the consistency of real node processes under process, network, disk and clock faults.</description>
 
   <properties>
+    <module.name>io.quorlite.faults</module.name>
     <maven.deploy.skip>true</maven.deploy.skip> <!-- useful only in a clone -->
-    <!-- These tests mostly wait for other processes. -->
-    <test.forks>3</test.forks>
-    <skipTests>false</skipTests>
-    <!-- Keeps the CDS archive of the build under test out of the user's cache. -->
-    <agent.cache>${project.build.directory}/classes-cache</agent.cache>
-    <!-- the quick tests start too few nodes for that archive to pay off -->
-    <warm-up.skip>true</warm-up.skip>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencyManagement>
@@ -45,10 +40,8 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
 
-    <!-- must be built first, because the tests start its launcher -->
+    <!-- must be built first, because the harness starts its launcher -->
     <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><scope>test</scope></dependency>
-    <!-- recorded kube-apiserver traffic and its replay code -->
-    <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- the Raft library that was rejected; one test proves that it votes twice -->
     <dependency>
       <groupId>io.atomix</groupId><artifactId>atomix-raft</artifactId><version>3.1.12</version><scope>test</scope>
@@ -60,37 +53,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <environmentVariables>
-            <NODE_AGENT_CACHE>${agent.cache}</NODE_AGENT_CACHE>
-            <NODE_AGENT_HEAP>256m</NODE_AGENT_HEAP>
-            <!-- Nodes are too short-lived here for C2, and with its usual settings C1 takes almost half of their CPU time. -->
-            <NODE_AGENT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:C1MaxInlineSize=6 ${test.machine.options}</NODE_AGENT_JAVA_OPTIONS>
-          </environmentVariables>
-        </configuration>
-      </plugin>
-
-      <!-- A CDS archive halves the start time of nodes and commands. It is created while this module compiles; tests do not wait for it. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>warm-up</id><phase>initialize</phase><goals><goal>run</goal></goals>
-            <configuration>
-              <skip>${warm-up.skip}</skip>
-              <target>
-                <exec executable="${project.basedir}/../node-agent/bin/node-agent" spawn="true">
-                  <arg value="warm-up"/>
-                  <env key="NODE_AGENT_CACHE" value="${agent.cache}"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <!-- Copies the harness's run-time dependencies next to its jar. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
@@ -103,69 +65,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- -Pfull: real API servers, too, where this machine has them -->
-    <profile>
-      <id>full</id>
-      <properties><warm-up.skip>${skipTests}</warm-up.skip></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/*Test.java</include>
-                <include>**/kubernetes/*Node*IT.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- -Phunt: every command runs as a process of its own -->
-    <profile>
-      <id>hunt</id>
-      <properties><warm-up.skip>${skipTests}</warm-up.skip></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><test.commandsAsProcesses>true</test.commandsAsProcesses></systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- -Pkubernetes: only the tests with real API servers; docs/kubernetes.md lists the requirements -->
-    <profile>
-      <id>kubernetes</id>
-      <properties>
-        <test.forks>1</test.forks>
-        <warm-up.skip>${skipTests}</warm-up.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <includes><include>**/kubernetes/*IT.java</include></includes>
-              <excludes><exclude>**/EtcdControlIT.java</exclude></excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Builds the release archive before the test that needs it. -->
-    <profile>
-      <id>dist</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.quorlite</groupId><artifactId>quorlite-dist</artifactId><version>${project.version}</version><type>pom</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -13,6 +13,7 @@
   <description>The server process, which runs one cluster member with its etcd and admin APIs, and the command-line tool that operates it.</description>
 
   <properties>
+    <module.name>io.quorlite.agent</module.name>
     <test.forks>4</test.forks>
   </properties>
 

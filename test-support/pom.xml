@@ -13,6 +13,7 @@
   <description>Tags, seeds, free ports, log capture, the rerun policy and scheduling jitter for this project's own tests.</description>
 
   <properties>
+    <module.name>io.quorlite.testing</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -17,6 +17,7 @@
   </description>
 
   <properties>
+    <module.name>io.quorlite.sofajraft</module.name>
     <jraft.version>1.4.1</jraft.version>
     <jraft.sha256>bb263a996f3ab831859c579242b6b19eb978d78aaa6d9093e094896e0af26d1b</jraft.sha256>
     <!-- SOFAJRaft's generated code comes from protoc 3.5. This runtime is relocated with it, so it cannot conflict with another version. -->

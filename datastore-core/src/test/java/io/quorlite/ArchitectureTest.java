@@ -2,7 +2,7 @@ package io.quorlite;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -13,6 +13,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -21,6 +22,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorlite.testing.SingleJdk;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Enforces the dependency rules between packages, and the APIs that pure and deterministic packages may use. */
@@ -29,25 +31,47 @@ import org.jspecify.annotations.NullMarked;
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.ThisModule.class})
 @SingleJdk
 class ArchitectureTest {
-    private static final String[] PURE = {
-        "io.quorlite.auth..",
-        "io.quorlite.mvcc..",
-        "io.quorlite.lease..",
-        "io.quorlite.command..",
-        "io.quorlite.system..",
-        "io.quorlite.roles..",
-        "io.quorlite.integrity.."
-    };
+    private static final String[] DETERMINISTIC = packages(
+            "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.statemachine");
 
-    private static final String[] DETERMINISTIC = {
-        "io.quorlite.auth..",
-        "io.quorlite.mvcc..",
-        "io.quorlite.lease..",
-        "io.quorlite.command..",
-        "io.quorlite.system..",
-        "io.quorlite.roles..",
-        "io.quorlite.statemachine.."
-    };
+    private static final String[] PURE = packages(
+            "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
+
+    /**
+     * The packages that a low-level package may import, besides the API's value types. A name that ends in two dots
+     * includes the subpackages. Higher packages are limited only by the ban on cycles.
+     */
+    private static final String IMPORTS = """
+            auth:              lease
+            command:
+            integrity:
+            lease:             mvcc
+            metrics:
+            mvcc:
+            system:
+            statemachine:      auth command lease mvcc system
+            watch:             mvcc
+            membership:        membership.roles
+            membership.roles:
+            storage.bundle:
+            storage.files:
+            storage.sqlite:
+            storage.disk:      storage.sqlite
+            storage.directory: kvstore.. raft.. sql.storage storage.. system
+            kvstore..:         auth lease mvcc statemachine storage.bundle storage.sqlite system
+            raft..:            metrics storage.files
+            raft.jraft:        raft.transport
+            raft.transport:    metrics
+            etcdformat.bolt:
+            etcdformat:        auth backup.checksum etcdformat.bolt kvstore.. lease mvcc storage.sqlite system
+            backup:            auth backup.checksum etcdformat.. kvstore.. mvcc sql.storage storage.. system
+            sql.common:        command storage.sqlite
+            sql.function:      command sql.common
+            sql.statement:     command sql.common sql.function storage.sqlite
+            sql.write:         command sql.common sql.function sql.statement storage.sqlite
+            sql.session:       command sql.common sql.statement sql.write storage.sqlite
+            sql.storage:       command sql.common sql.function sql.session sql.statement sql.write storage.sqlite
+            """;
 
     private static final DescribedPredicate<JavaClass> MAP_OR_SET =
             equivalentTo(Map.class).or(equivalentTo(Set.class));
@@ -109,216 +133,61 @@ class ArchitectureTest {
             .callMethodWhere(target(nameMatching("of|ofEntries|copyOf")).and(target(owner(MAP_OR_SET))));
 
     @ArchTest
-    static final ArchRule mvccHasNoDependencies = ourPackagesOf("io.quorlite.mvcc..", "io.quorlite.mvcc..");
+    static void lowLevelPackagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
+        IMPORTS.lines().forEach(line -> {
+            String[] names = Stream.of(line.split("[: ]+"))
+                    .map(name -> "io.quorlite.internal." + name)
+                    .toArray(String[]::new);
+            noClasses()
+                    .that()
+                    .resideInAPackage(names[0])
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage("io.quorlite.internal..", "io.quorlite.datastore")
+                            .and(resideOutsideOfPackages(names)))
+                    .check(classes);
+        });
+    }
 
     @ArchTest
-    static final ArchRule leaseKnowsOnlyMvcc =
-            ourPackagesOf("io.quorlite.lease..", "io.quorlite.lease..", "io.quorlite.mvcc..");
+    static final ArchRule internalPackagesAreFreeOfCycles =
+            slices().matching("io.quorlite.internal.(**)").should().beFreeOfCycles();
 
+    /** Internal classes use the API's value types and interfaces. Its entry points are built on top of them. */
     @ArchTest
-    static final ArchRule systemKnowsOnlyMvcc =
-            ourPackagesOf("io.quorlite.system..", "io.quorlite.system..", "io.quorlite.mvcc..");
-
-    @ArchTest
-    static final ArchRule rolesKnowOnlyMvcc =
-            ourPackagesOf("io.quorlite.roles..", "io.quorlite.roles..", "io.quorlite.mvcc..");
-
-    @ArchTest
-    static final ArchRule authDependsOnlyOnLeaseMvccAndSystem = ourPackagesOf(
-            "io.quorlite.auth..",
-            "io.quorlite.auth..",
-            "io.quorlite.lease..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.system..");
-
-    @ArchTest
-    static final ArchRule commandKnowsOnlyPurePackages = ourPackagesOf("io.quorlite.command..", PURE);
-
-    @ArchTest
-    static final ArchRule stateMachineKnowsNoAdapter = ourPackagesOf(
-            "io.quorlite.statemachine..",
-            "io.quorlite.statemachine..",
-            "io.quorlite.auth..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.lease..",
-            "io.quorlite.command..",
-            "io.quorlite.system..");
-
-    @ArchTest
-    static final ArchRule sqliteKnowsNoStateMachine = ourPackagesOf("io.quorlite.sqlite..", "io.quorlite.sqlite..");
-
-    @ArchTest
-    static final ArchRule sqlKnowsNeitherKeysNorReplication = ourPackagesOf(
-            "io.quorlite.sql..",
-            "io.quorlite.sql..",
-            "io.quorlite.command..",
-            "io.quorlite.jdbc.session..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.sqlite..");
-
-    @ArchTest
-    static final ArchRule historyKnowsNoReplication = ourPackagesOf(
-            "io.quorlite.history..",
-            "io.quorlite.history..",
-            "io.quorlite.auth..",
-            "io.quorlite.bundle..",
-            "io.quorlite.sqlite..",
-            "io.quorlite.statemachine..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.lease..",
-            "io.quorlite.system..");
-
-    @ArchTest
-    static final ArchRule watchKnowsOnlyMvcc =
-            ourPackagesOf("io.quorlite.watch..", "io.quorlite.watch..", "io.quorlite.mvcc..");
-
-    @ArchTest
-    static final ArchRule replicationPortKnowsOnlyCounts =
-            ourPackagesOf("io.quorlite.replication..", "io.quorlite.replication..", "io.quorlite.counts..");
-
-    @ArchTest
-    static final ArchRule countsHasNoDependencies = ourPackagesOf("io.quorlite.counts..", "io.quorlite.counts..");
-
-    @ArchTest
-    static final ArchRule diskDependsOnlyOnReplicationAndSqlite = ourPackagesOf(
-            "io.quorlite.disk..", "io.quorlite.disk..", "io.quorlite.replication..", "io.quorlite.sqlite..");
-
-    @ArchTest
-    static final ArchRule directoryDoesNotDependOnDatastore = ourPackagesOf(
-            "io.quorlite.directory..",
-            "io.quorlite.directory..",
-            "io.quorlite.system..",
-            "io.quorlite.disk..",
-            "io.quorlite.history..",
-            "io.quorlite.files..",
-            "io.quorlite.raft..",
-            "io.quorlite.replication..",
-            "io.quorlite.sql..",
-            "io.quorlite.sqlite..");
-
-    @ArchTest
-    static final ArchRule backupDoesNotDependOnDatastore = ourPackagesOf(
-            "io.quorlite.backup..",
-            "io.quorlite.backup..",
-            "io.quorlite.auth..",
-            "io.quorlite.bolt..",
-            "io.quorlite.bundle..",
-            "io.quorlite.directory..",
-            "io.quorlite.files..",
-            "io.quorlite.history..",
-            "io.quorlite.lease..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.sql..",
-            "io.quorlite.sqlite..",
-            "io.quorlite.system..");
-
-    @ArchTest
-    static final ArchRule integrityHasNoDependencies =
-            ourPackagesOf("io.quorlite.integrity..", "io.quorlite.integrity..");
-
-    @ArchTest
-    static final ArchRule bundleHasNoDependencies = ourPackagesOf("io.quorlite.bundle..", "io.quorlite.bundle..");
-
-    @ArchTest
-    static final ArchRule boltHasNoDependencies = ourPackagesOf("io.quorlite.bolt..", "io.quorlite.bolt..");
-
-    @ArchTest
-    static final ArchRule membersDoesNotDependOnStorage = ourPackagesOf(
-            "io.quorlite.members..",
-            "io.quorlite.members..",
-            "io.quorlite.mvcc..",
-            "io.quorlite.replication..",
-            "io.quorlite.roles..",
-            "io.quorlite.system..");
-
-    @ArchTest
-    static final ArchRule onlyTheRaftAdapterKnowsTheEngine = noClasses()
+    static final ArchRule internalPackagesDoNotCallTheEntryPoints = noClasses()
             .that()
-            .resideOutsideOfPackage("io.quorlite.raft..")
+            .resideInAPackage("io.quorlite.internal..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "io\\.quorlite\\.datastore\\.(Accounts|Databases|Datastore|DatastoreCounts|Logins|MemberOrders|StoreClient)");
+
+    @ArchTest
+    static final ArchRule onlyTheRaftPackagesUseTheRaftLibrary = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorlite.internal.raft..")
+            .or()
+            .resideInAPackage("io.quorlite.internal.raft.transport")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.quorlite.sofajraft..");
 
+    /** Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.jraft}. */
     @ArchTest
-    static final ArchRule raftKnowsNoStateMachine = ourPackagesOf(
-            "io.quorlite.raft..",
-            "io.quorlite.raft..",
-            "io.quorlite.counts..",
-            "io.quorlite.files..",
-            "io.quorlite.replication..",
-            "io.quorlite.tls..",
-            "io.quorlite.sofajraft..");
-
-    @ArchTest
-    static final ArchRule tlsHasNoDependencies = ourPackagesOf("io.quorlite.tls..", "io.quorlite.tls..");
-
-    @ArchTest
-    static final ArchRule filesHasNoDependencies = ourPackagesOf("io.quorlite.files..", "io.quorlite.files..");
-
-    /**
-     * Each assumption about SOFAJRaft's internals has its own test; see the package description of {@code raft.engine}.
-     */
-    @ArchTest
-    static final ArchRule onlyEngineAndLogPackagesUseRaftLibraryInternals = noClasses()
+    static final ArchRule onlyTwoPackagesUseTheRaftLibrarysInternals = noClasses()
             .that()
-            .resideOutsideOfPackages("io.quorlite.raft.engine..", "io.quorlite.raft.log..")
+            .resideOutsideOfPackages(packages("internal.raft.jraft internal.raft.log"))
             .should()
             .dependOnClassesThat()
             .haveNameMatching("io\\.quorlite\\.sofajraft\\.(core|storage\\.impl|rpc\\.impl)\\.(?!State$).*");
 
     @ArchTest
-    static final ArchRule peerTransportKnowsNoEngine = noClasses()
+    static final ArchRule onlyTheStoresUseSqlite = noClasses()
             .that()
-            .resideInAPackage("io.quorlite.raft.transport..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.quorlite.sofajraft..");
-
-    @ArchTest
-    static final ArchRule peerTransportKnowsOnlyItsPorts = ourPackagesOf(
-            "io.quorlite.raft.transport..",
-            "io.quorlite.raft.transport..",
-            "io.quorlite.counts..",
-            "io.quorlite.replication..",
-            "io.quorlite.tls..");
-
-    @ArchTest
-    static final ArchRule raftEngineDependsOnlyOnTransportAndReplication = ourPackagesOf(
-            "io.quorlite.raft.engine..",
-            "io.quorlite.raft.engine..",
-            "io.quorlite.raft.transport..",
-            "io.quorlite.replication..",
-            "io.quorlite.sofajraft..");
-
-    @ArchTest
-    static final ArchRule onlyStoresKnowTheDatabase = noClasses()
-            .that()
-            .resideOutsideOfPackages("io.quorlite.sqlite..", "io.quorlite.history..", "io.quorlite.sql..")
+            .resideOutsideOfPackages(packages("internal.storage.sqlite internal.kvstore.. internal.sql.."))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "org.sqlite..");
-
-    /**
-     * Public types in the {@code datastore} package are released API and can never be removed, so each must be listed
-     * here deliberately.
-     */
-    @ArchTest
-    static final ArchRule datastorePackageExposesOnlyReleasedTypes = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.datastore")
-            .and()
-            .areTopLevelClasses()
-            .and()
-            .haveNameNotMatching(
-                    ".*\\.(Accounts|ClusterMembers|Datastore|DatastoreConfig|Databases|DatabaseStatus|DatastoreCounts|DatastoreException|DatastoreStatus"
-                            + "|DefragmentResult|HashResult|HeapLimits|IndexMemory|LeaseStatus|Logins|LogPosition|MemberOrders|MemberOutcome|QuorumLoss|ReadLevel|StoreClient|SystemRecords"
-                            + "|package-info)")
-            .should()
-            .bePublic();
-
-    @ArchTest
-    static final ArchRule packagesAreFreeOfCycles =
-            slices().matching("io.quorlite.(*)..").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule everyPackageIsNullMarked = classes().should(have(HAS_NULL_MARKED_PACKAGE));
@@ -327,12 +196,7 @@ class ArchitectureTest {
     static final ArchRule classNamesHaveNoGenericSuffix =
             noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)(\\$.*)?");
 
-    /** Returns a rule that classes in {@code from} depend on no Quorlite packages other than {@code to}. */
-    private static ArchRule ourPackagesOf(String from, String... to) {
-        return noClasses()
-                .that()
-                .resideInAPackage(from)
-                .should()
-                .dependOnClassesThat(resideInAPackage("io.quorlite..").and(resideOutsideOfPackages(to)));
+    private static String[] packages(String names) {
+        return Stream.of(names.split(" ")).map(name -> "io.quorlite." + name).toArray(String[]::new);
     }
 }

@@ -2,8 +2,10 @@ package io.quorlite;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -14,129 +16,77 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.quorlite.members.Alarm;
-import io.quorlite.members.Alarms;
-import io.quorlite.members.ExpectedMember;
-import io.quorlite.replication.Member;
-import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ReplicationCounts;
-import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.testing.SingleJdk;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(
-        packages = {
-            "io.quorlite.etcd",
-            "io.quorlite.json",
-            "io.quorlite.jwt",
-            "io.quorlite.server",
-            "io.quorlite.sessions",
-            "io.quorlite.turns"
-        },
+        packages = {"io.quorlite.etcd", "io.quorlite.server"},
         importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
     private static final String GENERATED = "io.quorlite.etcd.proto..";
 
-    /** The types that the datastore API exposes from packages that this module must otherwise not use. */
-    private static final DescribedPredicate<JavaClass> HANDED_OUT = DescribedPredicate.describe(
-            "handed out by the store",
-            type -> type.isEquivalentTo(Alarm.class)
-                    || type.isEquivalentTo(Alarm.Type.class)
-                    || type.isEquivalentTo(Alarms.class)
-                    || type.isEquivalentTo(ExpectedMember.class)
-                    || type.isEquivalentTo(Member.class)
-                    || type.isEquivalentTo(PeerAddress.class)
-                    || type.isEquivalentTo(ReplicationCounts.class)
-                    || type.isEquivalentTo(ReplicationStatus.class)
-                    || type.isEquivalentTo(ReplicationStatus.Role.class));
+    /** The internal classes of {@code datastore-core} that this module may use. */
+    private static final String SHARED = ".*\\.(HeapLimits|Histogram|MvccException)(\\$.*)?";
 
     @ArchTest
-    static final ArchRule KNOWS_ONLY_THE_STORES_FACE = noClasses()
+    static final ArchRule usesOnlyTheApiOfTheStore = noClasses()
             .should()
-            .dependOnClassesThat(resideInAPackage("io.quorlite..")
-                    .and(DescribedPredicate.not(resideInAnyPackage(
-                            "io.quorlite.etcd..",
-                            "io.quorlite.json..",
-                            "io.quorlite.jwt..",
-                            "io.quorlite.remote..",
-                            "io.quorlite.server..",
-                            "io.quorlite.sessions..",
-                            "io.quorlite.auth..",
-                            "io.quorlite.counts..",
-                            "io.quorlite.datastore..",
-                            "io.quorlite.jdbc.remote..",
-                            "io.quorlite.jdbc.session..",
-                            "io.quorlite.mvcc..",
-                            "io.quorlite.lease..",
-                            "io.quorlite.tls..",
-                            "io.quorlite.turns..",
-                            "io.quorlite.watch..")))
-                    .and(DescribedPredicate.not(HANDED_OUT)));
-
-    /** The port also serves non-etcd services, so the server must not depend on any particular service. */
-    @ArchTest
-    static final ArchRule THE_SERVER_KNOWS_NO_SERVICES = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.server..")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage(
-                    "io.quorlite.etcd..",
-                    "io.quorlite.json..",
-                    "io.quorlite.mvcc..",
-                    "io.quorlite.lease..",
-                    "io.quorlite.remote..",
-                    "io.quorlite.sessions..",
-                    "io.quorlite.watch.."))
-            .orShould()
-            .dependOnClassesThat(resideInAPackage("com.google.protobuf.."));
+            .dependOnClassesThat(
+                    resideInAPackage("io.quorlite.internal..").and(DescribedPredicate.not(nameMatching(SHARED))));
 
     @ArchTest
-    static final ArchRule SQL_SESSIONS_KNOW_NO_STORE = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.sessions..")
-            .should()
-            .dependOnClassesThat(resideInAPackage("io.quorlite..")
-                    .and(DescribedPredicate.not(resideInAnyPackage(
-                            "io.quorlite.sessions..",
-                            "io.quorlite.remote..",
-                            "io.quorlite.server..",
-                            "io.quorlite.jdbc.."))));
+    static final ArchRule doesNotUseTheClient =
+            noClasses().should().dependOnClassesThat(resideInAPackage("io.quorlite.remote.."));
 
     @ArchTest
-    static final ArchRule JSON_KNOWS_THE_SERVER_ALONE = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.json..")
-            .should()
-            .dependOnClassesThat(resideInAPackage("io.quorlite..")
-                    .and(DescribedPredicate.not(resideInAnyPackage("io.quorlite.json..", "io.quorlite.server.."))));
-
-    @ArchTest
-    static final ArchRule JWT_KNOWS_NOBODY = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.jwt..")
-            .should()
-            .dependOnClassesThat(resideInAPackage("io.quorlite..")
-                    .and(DescribedPredicate.not(resideInAPackage("io.quorlite.jwt.."))));
-
-    @ArchTest
-    static final ArchRule TURNS_KNOW_NO_PROTOCOL = noClasses()
-            .that()
-            .resideInAPackage("io.quorlite.turns..")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage(
-                    "io.quorlite.etcd..", "io.quorlite.server..", "com.google.protobuf..", "io.grpc.."));
-
-    @ArchTest
-    static final ArchRule STORES_NOTHING = noClasses()
+    static final ArchRule storesNothing = noClasses()
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.sql..", "org.sqlite..", "io.quorlite.sofajraft.."));
 
+    /** The port also serves SQL sessions, so the server must not depend on etcd's services. */
+    @ArchTest
+    static final ArchRule theServerDoesNotDependOnEtcd = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.server..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.quorlite.etcd..", "io.quorlite.mvcc..", "io.quorlite.watch.."));
+
+    @ArchTest
+    static final ArchRule onlyJsonEncodingUsesProtobufInTheServer = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.server..")
+            .and()
+            .resideOutsideOfPackage("..internal.json")
+            .should()
+            .dependOnClassesThat(resideInAPackage("com.google.protobuf.."));
+
+    @ArchTest
+    static final ArchRule sqlSessionsDoNotDependOnTheStore = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.server.internal.sql")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.quorlite..")
+                    .and(DescribedPredicate.not(resideInAnyPackage("io.quorlite.server..", "io.quorlite.jdbc.."))));
+
+    @ArchTest
+    static final ArchRule locksAndElectionsDoNotDependOnTheProtocol = noClasses()
+            .that()
+            .resideInAPackage("..internal.concurrency")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(
+                            "io.quorlite.etcd..", "io.quorlite.server..", "com.google.protobuf..", "io.grpc..")
+                    .and(DescribedPredicate.not(resideInAPackage("..internal.concurrency"))));
+
+    @ArchTest
+    static final ArchRule internalPackagesAreFreeOfCycles =
+            slices().matching("io.quorlite.(*).internal.(*)").should().beFreeOfCycles();
+
     /** Only the mapper and the services translate protobuf messages. WatchCall counts as part of the watch service. */
     @ArchTest
-    static final ArchRule GENERATED_TYPES_STAY_IN_THE_MAPPER_AND_THE_SERVICES = noClasses()
+    static final ArchRule onlyTheMapperAndTheServicesUseGeneratedTypes = noClasses()
             .that()
-            .resideInAPackage("io.quorlite.etcd")
+            .resideInAnyPackage("io.quorlite.etcd", "io.quorlite.etcd.internal..")
             .and()
             .haveSimpleNameNotEndingWith("Service")
             .and()
@@ -149,16 +99,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage(GENERATED));
 
     @ArchTest
-    static final ArchRule SERVICES_ARE_PACKAGE_PRIVATE = classes()
-            .that()
-            .resideInAPackage("io.quorlite.etcd")
-            .and()
-            .haveSimpleNameEndingWith("Service")
-            .should()
-            .bePackagePrivate();
-
-    @ArchTest
-    static final ArchRule NAMES_SAY_WHAT_A_CLASS_IS = noClasses()
+    static final ArchRule classNamesHaveNoGenericSuffix = noClasses()
             .that()
             .resideOutsideOfPackage(GENERATED)
             .should()
@@ -171,7 +112,7 @@ class ArchitectureTest {
             .haveSimpleNameEndingWith("Helper");
 
     @ArchTest
-    static final ArchRule PACKAGES_ARE_NULL_MARKED = classes()
+    static final ArchRule everyPackageIsNullMarked = classes()
             .that()
             .resideOutsideOfPackage(GENERATED)
             .should(new ArchCondition<>("be in a package that is @NullMarked") {

@@ -1,9 +1,10 @@
 package io.quorlite.remote;
 
-import io.quorlite.jdbc.session.DatabaseUrl;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.jdbc.session.internal.SessionProvider;
+import io.quorlite.remote.internal.RemoteDatabase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteProvider implements SessionProvider {
     @Override
     public @Nullable SessionSource find(DatabaseUrl url) throws SessionException {
-        return url.embedded()
-                ? null
-                : RemoteDatabase.of(url.toString(), url.database(), url.nodes(), ClientOptions.of(url.options()));
+        return url.embedded() ? null : RemoteDatabase.of(url);
     }
 }

@@ -1,7 +1,12 @@
 package io.quorlite.auth;
 
 import io.quorlite.auth.AuthException.Kind;
-import io.quorlite.auth.User.Grant;
+import io.quorlite.internal.auth.AuthRecords;
+import io.quorlite.internal.auth.AuthRole;
+import io.quorlite.internal.auth.AuthSetting;
+import io.quorlite.internal.auth.NameEscaping;
+import io.quorlite.internal.auth.User;
+import io.quorlite.internal.auth.User.Grant;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import java.util.ArrayList;

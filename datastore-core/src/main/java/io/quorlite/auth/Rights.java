@@ -1,6 +1,8 @@
 package io.quorlite.auth;
 
 import io.quorlite.auth.AuthException.Kind;
+import io.quorlite.internal.auth.AuthRole;
+import io.quorlite.internal.auth.RangeSet;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.quorlite.backup;
 
+import io.quorlite.internal.backup.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,10 +1,12 @@
 package io.quorlite.backup;
 
-import io.quorlite.auth.AuthBackup;
 import io.quorlite.auth.AuthState;
-import io.quorlite.directory.DataDirectory;
-import io.quorlite.history.StoreFile;
-import io.quorlite.system.DatabaseBackup;
+import io.quorlite.internal.auth.AuthBackup;
+import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.etcdformat.EtcdReader;
+import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;

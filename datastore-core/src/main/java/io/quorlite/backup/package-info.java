@@ -1,6 +1,6 @@
 /**
- * Backup files. A backup is a single SQLite database file with its own metadata and a checksum. Start with
- * {@link io.quorlite.backup.BackupFiles}.
+ * The metadata of backups, and the options, plan and progress of a restore. {@link io.quorlite.datastore.Datastore}
+ * creates and restores backups; {@link io.quorlite.backup.BackupFile} inspects them.
  */
 @NullMarked
 package io.quorlite.backup;

@@ -1,7 +1,4 @@
-/**
- * Metrics of a member's components as plain Java values, which an exporter reads on demand. This package uses no
- * metrics library and defines no metric names.
- */
+/** Value types of a member's metrics. {@link io.quorlite.datastore.DatastoreCounts} returns them. */
 @NullMarked
 package io.quorlite.counts;
 

@@ -5,6 +5,8 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Permission;
+import io.quorlite.internal.concurrent.SerialChanges;
+import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.system.SystemTxn;
 import java.util.List;

@@ -1,5 +1,10 @@
 package io.quorlite.datastore;
 
+import io.quorlite.internal.node.SqlParts;
+import io.quorlite.internal.sql.replication.SqlExports;
+import io.quorlite.internal.sql.routing.DatabaseCatalog;
+import io.quorlite.internal.sql.routing.DatabaseSessions;
+import io.quorlite.internal.sql.routing.ExportCheck;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.SessionSource;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.quorlite.datastore;
 
 import io.quorlite.counts.Durations;
+import io.quorlite.internal.node.MemberNode;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.replication.ReplicationCounts;
 import io.quorlite.watch.WatchStats;

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
+import io.quorlite.internal.mvcc.Excerpt;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.mvcc.Excerpt;
 import java.util.List;
 
 /**

@@ -1,9 +1,12 @@
 package io.quorlite.datastore;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.datastore.MembershipRequest.Verb;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.read.LeaderRetries;
+import io.quorlite.internal.membership.ExpectedMembers;
+import io.quorlite.internal.membership.group.MembershipRequest;
+import io.quorlite.internal.membership.group.MembershipRequest.Verb;
 import io.quorlite.members.ExpectedMember;
-import io.quorlite.members.ExpectedMembers;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
@@ -42,7 +45,7 @@ public final class MemberOrders {
     /**
      * Creates the API for membership change requests.
      *
-     * @param retries retries requests to the leader; its timeout must be {@link GroupMembers#TIMEOUT}
+     * @param retries retries requests to the leader; its timeout must be {@code GroupMembers.TIMEOUT}
      * @param networked whether other members can reach this member
      * @param secured whether members use TLS
      * @param terminated supplies the future of {@link Datastore#terminated}

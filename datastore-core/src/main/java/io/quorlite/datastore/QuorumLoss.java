@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import io.quorlite.directory.MemberIdentity;
-import io.quorlite.directory.StoppedDirectory;
-import io.quorlite.raft.StoppedMember;
+import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -3,6 +3,8 @@ package io.quorlite.datastore;
 import io.quorlite.auth.AuthException;
 import io.quorlite.auth.Caller;
 import io.quorlite.auth.Rights;
+import io.quorlite.internal.kv.watch.CallerWatches;
+import io.quorlite.internal.node.MemberNode;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;

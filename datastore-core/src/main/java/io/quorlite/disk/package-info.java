@@ -1,7 +1,4 @@
-/**
- * Monitors a member's free disk space and restricts writes when it is low. {@link io.quorlite.disk.SpaceLimits} defines
- * the thresholds, and {@link io.quorlite.disk.DiskSpace} polls the disk and enforces them.
- */
+/** The free disk space of a member, as {@link io.quorlite.datastore.Datastore#disk} reports it. */
 @NullMarked
 package io.quorlite.disk;
 

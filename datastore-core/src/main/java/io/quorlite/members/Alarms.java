@@ -1,5 +1,6 @@
 package io.quorlite.members;
 
+import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.members.Alarm.Type;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Replication;

@@ -1,5 +1,8 @@
 package io.quorlite.members;
 
+import io.quorlite.internal.membership.MemberRelease;
+import io.quorlite.internal.membership.StoredVersion;
+import io.quorlite.internal.membership.VersionPoll;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -12,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The cluster version: the release whose commands all members are guaranteed to support. A later release's commands
- * must not enter the Raft log until the upgrade to that release is finalized. {@link VersionKeeper} stores the version
+ * must not enter the Raft log until the upgrade to that release is finalized. {@code VersionKeeper} stores the version
  * in a system record; without the record, it is {@link Release#FIRST}.
  *
  * <p>Check {@link #isAtLeast} before each command that an older member would not understand. The check only reads a

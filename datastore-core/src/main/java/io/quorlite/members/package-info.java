@@ -1,7 +1,5 @@
 /**
- * Manages cluster membership at run time: assigning roles, adding and removing members, and the state that members
- * share through system records (alarms, full disks, versions). {@link io.quorlite.roles} plans role changes; the leader
- * executes them here.
+ * Cluster-wide state about members: alarms, the cluster version, and members that were added but have not joined yet.
  */
 @NullMarked
 package io.quorlite.members;

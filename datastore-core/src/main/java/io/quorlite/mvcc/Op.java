@@ -91,7 +91,7 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
 
     /**
      * A placeholder for an invalid operation in a gRPC transaction request. The error is deferred until
-     * {@link TxnValidator} reaches this operation, so that a request with several errors reports the same one as etcd
+     * {@code TxnValidator} reaches this operation, so that a request with several errors reports the same one as etcd
      * does. It is never evaluated.
      */
     record Invalid(InvalidRequestException.Kind kind) implements Op {}

@@ -1,7 +1,5 @@
 /**
- * etcd's multi-version key-value semantics: values, revisions, operations, and the evaluator that runs a transaction
- * against the {@link io.quorlite.mvcc.KeySpace} interface. The code is deterministic: it uses no I/O, clock, randomness
- * or hash-ordered collections.
+ * The requests and results of the key-value store: keys, ranges, operations and transactions, with etcd's semantics.
  */
 @NullMarked
 package io.quorlite.mvcc;

@@ -1,8 +1,8 @@
 package io.quorlite.replication;
 
 import io.quorlite.counts.Durations;
-import io.quorlite.counts.Histogram;
 import io.quorlite.counts.PeerCounts;
+import io.quorlite.internal.metrics.Histogram;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.quorlite.roles;
 
+import io.quorlite.internal.membership.roles.RolePlanner;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

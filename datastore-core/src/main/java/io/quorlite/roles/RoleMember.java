@@ -3,7 +3,7 @@ package io.quorlite.roles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's state, from which {@link RolePlanner} chooses role changes.
+ * One member's state, from which {@code RolePlanner} chooses role changes.
  *
  * @param role the current role
  * @param wish the role that an operator assigned (pinned); null if the role is chosen automatically

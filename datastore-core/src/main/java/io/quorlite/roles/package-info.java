@@ -1,6 +1,6 @@
 /**
- * Plans which members are voters, standbys and spares. The planner is a pure function, based on go-dqlite's algorithm
- * with its weaknesses fixed.
+ * The roles of members, and the target number of each. A voter counts towards the quorum, a standby receives the log
+ * without voting, and a spare receives nothing until it is promoted.
  */
 @NullMarked
 package io.quorlite.roles;

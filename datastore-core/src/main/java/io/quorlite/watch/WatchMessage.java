@@ -1,6 +1,6 @@
 package io.quorlite.watch;
 
-import io.quorlite.mvcc.Excerpt;
+import io.quorlite.internal.mvcc.Excerpt;
 import java.util.List;
 
 /**

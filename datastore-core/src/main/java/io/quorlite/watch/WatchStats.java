@@ -1,7 +1,7 @@
 package io.quorlite.watch;
 
 /**
- * The metrics of a member's watches. The first three are gauges; the others are counters since the {@link WatchHub} was
+ * The metrics of a member's watches. The first three are gauges; the others are counters since the {@code WatchHub} was
  * created.
  *
  * @param slowWatchers the watches that are catching up or waiting for their client

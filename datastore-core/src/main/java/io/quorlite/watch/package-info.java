@@ -1,7 +1,4 @@
-/**
- * In-memory watches. The apply thread feeds live events, lagging watches catch up from the history, and each stream
- * delivers its messages in FIFO order.
- */
+/** The requests and messages of a watch stream, which {@link io.quorlite.datastore.Datastore#watch} opens. */
 @NullMarked
 package io.quorlite.watch;
 

@@ -1,17 +1,17 @@
 package io.quorlite.auth;
 
+import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
-import io.quorlite.system.SystemTable;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 
 /** A fixture that applies changes to users and roles to in-memory system records, as the state machine does. */
-final class AuthFixture {
-    final SystemTable records = SystemTable.of(List.of());
-    AuthState state = AuthState.NONE;
+public final class AuthFixture {
+    public final SystemTable records = SystemTable.of(List.of());
+    public AuthState state = AuthState.NONE;
 
-    AuthFixture apply(AuthChange change) {
+    public AuthFixture apply(AuthChange change) {
         change.on(state).ifPresent(this::write);
         return this;
     }
@@ -33,14 +33,14 @@ final class AuthFixture {
     }
 
     /** Returns a fixture with a root user and authentication enabled. */
-    static AuthFixture enabled() {
+    public static AuthFixture enabled() {
         return new AuthFixture()
                 .apply(AuthChange.addUser("root", "hash"))
                 .apply(AuthChange.grantRole("root", "root"))
                 .apply(AuthChange.enable());
     }
 
-    Caller caller(String user) {
+    public Caller caller(String user) {
         return new Caller.User(user, state.revision());
     }
 

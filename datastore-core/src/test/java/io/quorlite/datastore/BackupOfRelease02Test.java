@@ -5,9 +5,9 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.auth.Caller;
-import io.quorlite.backup.BackupFiles;
-import io.quorlite.backup.EncryptedBackup;
-import io.quorlite.backup.Passphrase;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EncryptedBackup;
+import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;

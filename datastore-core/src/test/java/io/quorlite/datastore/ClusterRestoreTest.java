@@ -7,9 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.RestorePlan;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.history.StorePosition;
+import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.replication.CommittedEntry;
 import java.util.Arrays;
 import java.util.TreeMap;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Records the entries delivered to the members in a simulation and the state that each reached, and reports any
  * disagreement.
  */
-final class CommittedLog {
+public final class CommittedLog {
     private record Reached(String member, long stateHash, long revision) {}
 
     private final Consumer<String> breach;
@@ -18,15 +18,15 @@ final class CommittedLog {
     private final TreeMap<Long, Long> appendedNanos = new TreeMap<>();
     private final TreeMap<Long, Reached> reached = new TreeMap<>();
 
-    CommittedLog(Consumer<String> breach) {
+    public CommittedLog(Consumer<String> breach) {
         this.breach = breach;
     }
 
-    void appended(long index, long nowNanos) {
+    public void appended(long index, long nowNanos) {
         appendedNanos.put(index, nowNanos);
     }
 
-    void seen(CommittedEntry entry) {
+    public void seen(CommittedEntry entry) {
         CommittedEntry before = entries.putIfAbsent(entry.index(), entry);
         if (before != null && (before.term() != entry.term() || !Arrays.equals(before.data(), entry.data()))) {
             breach.accept("log: two entries at " + entry.index());
@@ -37,7 +37,7 @@ final class CommittedLog {
      * Records a member's state after applying {@code index}, and checks it against the other members' state at that
      * index.
      */
-    void reached(String member, long index, StorePosition position) {
+    public void reached(String member, long index, StorePosition position) {
         if (position.appliedIndex() != index) {
             breach.accept("applied: " + member + " says " + index + ", its store " + position.appliedIndex());
         }
@@ -48,7 +48,7 @@ final class CommittedLog {
         }
     }
 
-    TreeMap<Long, CommittedEntry> entries() {
+    public TreeMap<Long, CommittedEntry> entries() {
         return entries;
     }
 
@@ -56,7 +56,7 @@ final class CommittedLog {
      * Returns the time in nanoseconds at which the entry was appended, or {@code Long.MAX_VALUE} for a new leader's
      * no-op entry.
      */
-    long appendedNanos(long index) {
+    public long appendedNanos(long index) {
         return appendedNanos.getOrDefault(index, Long.MAX_VALUE);
     }
 }

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Databases.Export;
+import io.quorlite.internal.sql.routing.DatabaseCatalog;
+import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.members.Alarm;
-import io.quorlite.system.DatabaseRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @RealTime
 @SafetyVerdict
-class DatabasesTest {
+public class DatabasesTest {
     @TempDir
     Path temp;
 
@@ -251,7 +252,7 @@ class DatabasesTest {
     }
 
     /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
-    static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
+    public static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
                 run(leader.call(), name, sql);
@@ -268,13 +269,13 @@ class DatabasesTest {
         }
     }
 
-    static @Nullable Rows run(Datastore store, String name, String sql) throws SessionException {
+    public static @Nullable Rows run(Datastore store, String name, String sql) throws SessionException {
         try (Session session = store.databases().source(name, false).open()) {
             return session.execute(Request.of(sql)).all().get(0).rows();
         }
     }
 
-    static Object value(Datastore store, String name, String query) throws SessionException {
+    public static Object value(Datastore store, String name, String query) throws SessionException {
         return Objects.requireNonNull(run(store, name, query)).first().rows().get(0)[0];
     }
 }

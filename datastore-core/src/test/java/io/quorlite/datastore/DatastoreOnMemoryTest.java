@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.Alarm;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
@@ -14,7 +15,6 @@ import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
-import io.quorlite.replication.memory.MemoryReplication;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
 import io.quorlite.watch.WatchMessage;
@@ -447,7 +447,7 @@ class DatastoreOnMemoryTest {
     void writesAndLinearizableReadsFailWithoutLeader() throws Exception {
         store.close();
         MemoryReplication[] log = new MemoryReplication[1];
-        var group = new io.quorlite.replication.memory.MemoryGroup(List.of(new io.quorlite.replication.Member(
+        var group = new io.quorlite.internal.raft.memory.MemoryGroup(List.of(new io.quorlite.replication.Member(
                 1, "one", new io.quorlite.replication.PeerAddress("127.0.0.1", 1), false)));
         DatastoreConfig config = DatastoreConfig.builder(temp)
                 .requestTimeout(Duration.ofMillis(300))

@@ -2,7 +2,9 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.history.SqliteStore;
+import io.quorlite.internal.kv.state.Defragmentation;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,11 +1,13 @@
 package io.quorlite.datastore;
 
-import io.quorlite.disk.Volume;
-import io.quorlite.history.Store;
+import io.quorlite.internal.kvstore.Store;
+import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.internal.node.MemberEnvironment;
+import io.quorlite.internal.storage.disk.Volume;
 import java.util.function.LongSupplier;
 
 /** Creates member environments with a fake disk volume. */
-final class Disks {
+public final class Disks {
     private static final Volume UNLIMITED = new Volume() {
         @Override
         public long totalBytes() {
@@ -21,12 +23,12 @@ final class Disks {
     private Disks() {}
 
     /** Returns an environment whose disk is never full and has no reserve file. */
-    static MemberEnvironment unlimited(
+    public static MemberEnvironment unlimited(
             LongSupplier nanoClock, LongSupplier random, MemberEnvironment.Threads threads, Store.Factory stores) {
         return unlimited(nanoClock, random, threads, stores, HeapLimits.ofThisProcess());
     }
 
-    static MemberEnvironment unlimited(
+    public static MemberEnvironment unlimited(
             LongSupplier nanoClock,
             LongSupplier random,
             MemberEnvironment.Threads threads,
@@ -36,7 +38,7 @@ final class Disks {
     }
 
     /** Returns the real environment, with {@code volume} as its disk. */
-    static MemberEnvironment on(Volume volume) {
+    public static MemberEnvironment on(Volume volume) {
         MemberEnvironment real = MemberEnvironment.REAL;
         return new MemberEnvironment(
                 real.nanoClock(), real.random(), real.threads(), real.stores(), directory -> volume);

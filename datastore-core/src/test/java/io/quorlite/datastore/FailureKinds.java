@@ -1,16 +1,17 @@
 package io.quorlite.datastore;
 
+import io.quorlite.internal.failure.ExceptionMapper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Extracts the error kind from a failed future. */
-final class FailureKinds {
+public final class FailureKinds {
     private FailureKinds() {}
 
     /** Waits up to 30 seconds for {@code future} to fail with a {@code DatastoreException}, and returns its kind. */
-    static DatastoreException.Kind kindOf(CompletableFuture<?> future) {
+    public static DatastoreException.Kind kindOf(CompletableFuture<?> future) {
         try {
             Object value = future.get(30, TimeUnit.SECONDS);
             throw new AssertionError("not refused: " + value);

@@ -17,30 +17,30 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /** An in-process cluster that starts with one member, to which others are added by invitation. */
-final class GrowingCluster implements AutoCloseable {
+public final class GrowingCluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<DatastoreConfig.Builder> settings;
     private final ConcurrentSkipListMap<String, Datastore> running = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, PeerAddress> addresses = new ConcurrentSkipListMap<>();
 
-    GrowingCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) {
+    public GrowingCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) {
         this.directory = directory;
         this.settings = settings;
     }
 
-    Path directory(String name) {
+    public Path directory(String name) {
         return directory.resolve(name);
     }
 
     /** Returns a member's base configuration, without its peer address or invitation. */
-    DatastoreConfig.Builder config(String name) {
+    public DatastoreConfig.Builder config(String name) {
         DatastoreConfig.Builder config =
                 DatastoreConfig.builder(directory(name)).name(name);
         settings.accept(config);
         return config;
     }
 
-    PeerAddress address(String name) {
+    public PeerAddress address(String name) {
         return addresses.computeIfAbsent(name, any -> free());
     }
 
@@ -56,18 +56,18 @@ final class GrowingCluster implements AutoCloseable {
      * Starts a member with a peer port. The first start creates a single-node cluster; later ones use the stored
      * membership.
      */
-    Datastore start(String name) throws IOException {
+    public Datastore start(String name) throws IOException {
         return open(name, config(name).peerAdvertise(address(name)).build());
     }
 
-    Datastore open(String name, DatastoreConfig config) throws IOException {
+    public Datastore open(String name, DatastoreConfig config) throws IOException {
         Datastore store = Datastore.open(config);
         running.put(name, store);
         return store;
     }
 
     /** Starts a joining member without adding it to the cluster. */
-    Datastore invite(String name, long memberId) throws IOException {
+    public Datastore invite(String name, long memberId) throws IOException {
         long clusterId = member(running.firstKey()).status().clusterId();
         return open(
                 name,
@@ -78,7 +78,7 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /** Starts a new member and adds it as a learner. */
-    Datastore addLearner(String name, long memberId) throws Exception {
+    public Datastore addLearner(String name, long memberId) throws Exception {
         Datastore newcomer = invite(name, memberId);
         Member member = new Member(memberId, name, address(name), true);
         change(members -> members.addLearner(member));
@@ -86,14 +86,14 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /** Starts a new member, adds it, and promotes it once it has caught up. */
-    Datastore addVoter(String name, long memberId) throws Exception {
+    public Datastore addVoter(String name, long memberId) throws Exception {
         Datastore newcomer = addLearner(name, memberId);
         awaitCaughtUp(memberId);
         change(members -> members.promote(memberId));
         return newcomer;
     }
 
-    void awaitCaughtUp(long memberId) throws Exception {
+    public void awaitCaughtUp(long memberId) throws Exception {
         await("progress of member " + memberId, () -> {
             Datastore leader = leader();
             long last = leader.status().replication().commitIndex();
@@ -105,15 +105,15 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /** A membership change. */
-    interface Change {
+    public interface Change {
         CompletableFuture<Void> on(ClusterMembers members);
     }
 
-    void change(Change change) throws Exception {
+    public void change(Change change) throws Exception {
         get(change.on(leader().membership()));
     }
 
-    Datastore leader() throws Exception {
+    public Datastore leader() throws Exception {
         Datastore[] leader = new Datastore[1];
         await("a leader", () -> {
             for (Datastore store : running.values()) {
@@ -126,7 +126,7 @@ final class GrowingCluster implements AutoCloseable {
         return leader[0];
     }
 
-    Datastore member(String name) {
+    public Datastore member(String name) {
         Datastore store = running.get(name);
         if (store == null) {
             throw new IllegalStateException(name + " is not running");
@@ -134,11 +134,11 @@ final class GrowingCluster implements AutoCloseable {
         return store;
     }
 
-    static long id(Datastore store) {
+    public static long id(Datastore store) {
         return store.status().replication().memberId();
     }
 
-    void stop(String name) {
+    public void stop(String name) {
         Datastore store = running.remove(name);
         if (store != null) {
             store.close();
@@ -147,7 +147,7 @@ final class GrowingCluster implements AutoCloseable {
 
     /** Waits until all running members have the same history hash. */
     @SafetyVerdict
-    void awaitEqual() throws Exception {
+    public void awaitEqual() throws Exception {
         await("equal members", () -> {
             HashResult first = null;
             for (Datastore store : running.values()) {
@@ -161,7 +161,7 @@ final class GrowingCluster implements AutoCloseable {
         });
     }
 
-    static List<String> voters(Datastore store) {
+    public static List<String> voters(Datastore store) {
         return store.members().stream()
                 .filter(member -> !member.learner())
                 .map(Member::name)
@@ -170,7 +170,7 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /** Retries a call that may fail until the cluster has stabilized. */
-    static <T> T retried(Callable<T> call) throws Exception {
+    public static <T> T retried(Callable<T> call) throws Exception {
         Object[] result = new Object[1];
         await("success", () -> {
             try {

@@ -3,12 +3,12 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.directory.DirectoryLock;
+import io.quorlite.internal.raft.GatedDisk;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
-import io.quorlite.raft.GatedDisk;
-import io.quorlite.raft.RaftConfig;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.RealTime;

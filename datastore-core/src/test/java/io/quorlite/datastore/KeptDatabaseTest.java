@@ -5,7 +5,7 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Directories.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.directory.StoppedDirectory;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;

@@ -2,8 +2,12 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.history.SqliteStore;
-import io.quorlite.history.Store;
+import io.quorlite.internal.concurrent.NodeThreads;
+import io.quorlite.internal.kv.read.ReadPath;
+import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.Store;
+import io.quorlite.internal.node.MemberEnvironment;
+import io.quorlite.internal.node.RaftLog;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A three-member cluster in this process, on free loopback ports. */
-final class LoopbackCluster implements AutoCloseable {
-    static final int SIZE = 3;
+public final class LoopbackCluster implements AutoCloseable {
+    public static final int SIZE = 3;
     private static final long DEADLINE_SECONDS = 60;
 
     private final Path directory;
@@ -25,14 +25,14 @@ final class LoopbackCluster implements AutoCloseable {
     private final List<PeerAddress> addresses;
     private final ConcurrentSkipListMap<Integer, Datastore> running = new ConcurrentSkipListMap<>();
 
-    LoopbackCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) throws IOException {
+    public LoopbackCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) throws IOException {
         this.directory = directory;
         this.settings = settings;
         this.addresses = freeAddresses();
     }
 
     /** Starts all members, which a new cluster requires, and waits until each serves linearizable reads. */
-    LoopbackCluster startAll() throws Exception {
+    public LoopbackCluster startAll() throws Exception {
         for (int i = 0; i < SIZE; i++) {
             start(i);
         }
@@ -46,7 +46,7 @@ final class LoopbackCluster implements AutoCloseable {
         return this;
     }
 
-    DatastoreConfig.Builder config(int member) {
+    public DatastoreConfig.Builder config(int member) {
         DatastoreConfig.Builder config =
                 DatastoreConfig.builder(directory.resolve("n" + member)).name("n" + member);
         for (int i = 0; i < SIZE; i++) {
@@ -56,20 +56,20 @@ final class LoopbackCluster implements AutoCloseable {
         return config;
     }
 
-    Datastore start(int member) throws IOException {
+    public Datastore start(int member) throws IOException {
         Datastore store = Datastore.open(config(member).build());
         running.put(member, store);
         return store;
     }
 
-    void stop(int member) {
+    public void stop(int member) {
         Datastore store = running.remove(member);
         if (store != null) {
             store.close();
         }
     }
 
-    Datastore member(int member) {
+    public Datastore member(int member) {
         Datastore store = running.get(member);
         if (store == null) {
             throw new IllegalStateException("n" + member + " is not running");
@@ -77,12 +77,12 @@ final class LoopbackCluster implements AutoCloseable {
         return store;
     }
 
-    List<Datastore> members() {
+    public List<Datastore> members() {
         return List.copyOf(running.values());
     }
 
     /** Waits for a leader and returns its number. */
-    int leader() throws Exception {
+    public int leader() throws Exception {
         int[] leader = {-1};
         await("a leader", () -> {
             running.forEach((number, store) -> {
@@ -95,7 +95,7 @@ final class LoopbackCluster implements AutoCloseable {
         return leader[0];
     }
 
-    int follower() throws Exception {
+    public int follower() throws Exception {
         int leader = leader();
         return running.keySet().stream()
                 .filter(number -> number != leader)
@@ -105,7 +105,7 @@ final class LoopbackCluster implements AutoCloseable {
 
     /** Waits until all running members have the same history hash. */
     @SafetyVerdict
-    void awaitEqual() throws Exception {
+    public void awaitEqual() throws Exception {
         await("equal members", () -> {
             List<HashResult> hashes = new ArrayList<>();
             for (Datastore store : running.values()) {
@@ -120,7 +120,7 @@ final class LoopbackCluster implements AutoCloseable {
      * members applied with no compaction in progress, so this method keeps writing.
      */
     @SafetyVerdict
-    void awaitCompared() throws Exception {
+    public void awaitCompared() throws Exception {
         await("members that were compared", () -> {
             put(member(leader()), "compared", "");
             running.values()
@@ -136,16 +136,16 @@ final class LoopbackCluster implements AutoCloseable {
         });
     }
 
-    static long put(Datastore store, String key, String value) throws Exception {
+    public static long put(Datastore store, String key, String value) throws Exception {
         return get(store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value)))).revision();
     }
 
-    static <T> T get(CompletableFuture<T> future) throws Exception {
+    public static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Polls until the condition is true, and fails at the deadline. */
-    static void await(String what, Callable<Boolean> level) throws Exception {
+    public static void await(String what, Callable<Boolean> level) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         while (!level.call()) {
             if (System.nanoTime() - end > 0) {

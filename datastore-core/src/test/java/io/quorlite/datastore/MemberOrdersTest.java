@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.members.ExpectedMembers;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.kv.proposal.SystemCalls;
+import io.quorlite.internal.kv.read.AppliedBarriers;
+import io.quorlite.internal.kv.read.AppliedIndex;
+import io.quorlite.internal.kv.read.LeaderRetries;
+import io.quorlite.internal.membership.ExpectedMembers;
+import io.quorlite.internal.membership.group.MembershipRequest;
+import io.quorlite.internal.system.SystemTable;
 import io.quorlite.replication.ReplicationException;
-import io.quorlite.system.SystemTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.integrity.HashTrail;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.integrity.HashTrail;
+import io.quorlite.internal.integrity.repair.Integrity;
+import io.quorlite.internal.integrity.repair.ScriptedFollower;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
@@ -15,7 +21,6 @@ import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.Replication;
-import io.quorlite.sqlite.CorruptDatabaseException;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -30,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests events that coincide with a member's rebuild, step by step. {@link RebuildTest} tests whole clusters. */
+/** Tests events that coincide with a member's rebuild, step by step. {@code RebuildTest} tests whole clusters. */
 @RealTime
 @SafetyVerdict
 class RebuildStepsTest {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A watch sink that records all messages. Thread-safe. */
-final class RecordingSink implements WatchSink {
+public final class RecordingSink implements WatchSink {
     private final List<WatchMessage> messages = new ArrayList<>();
     private @Nullable Throwable failure;
 
@@ -32,7 +32,7 @@ final class RecordingSink implements WatchSink {
     }
 
     /** Waits until the messages satisfy {@code enough}, and returns them. */
-    synchronized List<WatchMessage> await(Predicate<List<WatchMessage>> enough) throws InterruptedException {
+    public synchronized List<WatchMessage> await(Predicate<List<WatchMessage>> enough) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!enough.test(messages)) {
             long left = end - System.nanoTime();
@@ -45,11 +45,11 @@ final class RecordingSink implements WatchSink {
     }
 
     /** Waits for at least {@code count} events, and returns all events in arrival order. */
-    List<KeyEvent> awaitEvents(int count) throws InterruptedException {
+    public List<KeyEvent> awaitEvents(int count) throws InterruptedException {
         return events(await(all -> events(all).size() >= count));
     }
 
-    synchronized boolean hasFailed() {
+    public synchronized boolean hasFailed() {
         return failure != null;
     }
 

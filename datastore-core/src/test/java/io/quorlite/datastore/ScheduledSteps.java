@@ -9,11 +9,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** A manual scheduler that runs tasks only when the test says so, and records the requested delays. */
-final class ScheduledSteps extends ScheduledThreadPoolExecutor {
-    final Queue<Runnable> waiting = new ArrayDeque<>();
-    final List<Long> pauses = new ArrayList<>();
+public final class ScheduledSteps extends ScheduledThreadPoolExecutor {
+    public final Queue<Runnable> waiting = new ArrayDeque<>();
+    public final List<Long> pauses = new ArrayList<>();
 
-    ScheduledSteps() {
+    public ScheduledSteps() {
         super(1);
     }
 
@@ -24,11 +24,11 @@ final class ScheduledSteps extends ScheduledThreadPoolExecutor {
         return super.schedule(() -> {}, 0, unit);
     }
 
-    void runOne() {
+    public void runOne() {
         waiting.remove().run();
     }
 
-    void runAll() {
+    public void runAll() {
         while (!waiting.isEmpty()) {
             runOne();
         }

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
-import io.quorlite.command.CommandCodec;
-import io.quorlite.command.Proposal;
+import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.Proposal;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
@@ -19,27 +19,27 @@ import org.jspecify.annotations.Nullable;
  * A scripted log that commits nothing on its own: the test completes each proposal, read barrier and leader request.
  * Not thread-safe.
  */
-class ScriptedReplication implements Replication {
-    record Sent(byte[] entry, ProposalListener listener) {
-        List<Proposal> proposals() {
+public class ScriptedReplication implements Replication {
+    public record Sent(byte[] entry, ProposalListener listener) {
+        public List<Proposal> proposals() {
             return CommandCodec.decode(entry);
         }
     }
 
-    final List<Sent> sent = new CopyOnWriteArrayList<>();
-    final List<CompletableFuture<Long>> barriers = new ArrayList<>();
+    public final List<Sent> sent = new CopyOnWriteArrayList<>();
+    public final List<CompletableFuture<Long>> barriers = new ArrayList<>();
     final List<CompletableFuture<byte[]>> leaderRequests = new ArrayList<>();
 
     /** Removes and returns the oldest proposed entry. */
-    Sent take() {
+    public Sent take() {
         return sent.remove(0);
     }
 
-    CompletableFuture<Long> takeBarrier() {
+    public CompletableFuture<Long> takeBarrier() {
         return barriers.remove(0);
     }
 
-    @Nullable Replica replica;
+    public @Nullable Replica replica;
 
     @Override
     public void start(Replica replica) {
@@ -95,7 +95,7 @@ class ScriptedReplication implements Replication {
         return 2 << 20;
     }
 
-    volatile boolean closed;
+    public volatile boolean closed;
 
     @Override
     public void close() {

@@ -5,10 +5,10 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.memory.MemoryGroup;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;

@@ -2,12 +2,12 @@ package io.quorlite.datastore;
 
 import static io.quorlite.datastore.LoopbackCluster.await;
 
+import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.sql.SqlDatabase;
 import io.quorlite.testing.SafetyVerdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** SQL helpers for tests, and a background client that writes continuously. */
 @SafetyVerdict
-final class TestSqlClient implements AutoCloseable {
+public final class TestSqlClient implements AutoCloseable {
     private final Callable<Datastore> leader;
     private final AtomicInteger written = new AtomicInteger();
     private final Thread thread = new Thread(this::write, "sql-client");
@@ -26,7 +26,7 @@ final class TestSqlClient implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     /** Starts inserting the numbers 0, 1, 2, ... into the table {@code numbers} of the database {@code app}. */
-    TestSqlClient(Callable<Datastore> leader) {
+    public TestSqlClient(Callable<Datastore> leader) {
         this.leader = leader;
         thread.start();
     }
@@ -43,7 +43,7 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     /** Waits until the client has inserted {@code numbers} more rows. */
-    void awaitMore(int numbers) throws Exception {
+    public void awaitMore(int numbers) throws Exception {
         int end = written.get() + numbers;
         await("writes", () -> written.get() >= end || failure != null);
         if (failure != null) {
@@ -52,7 +52,7 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     /** Stops the client and returns the number of rows that it inserted. */
-    int end() throws Exception {
+    public int end() throws Exception {
         closed = true;
         thread.join();
         awaitMore(0);
@@ -66,7 +66,7 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
-    static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
+    public static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
                 run(leader.call(), name, sql);
@@ -90,7 +90,7 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     /** Returns the first column of a query's rows, retrying while the member is still waiting for the database. */
-    static List<Object> awaitValues(Datastore store, String name, String query) throws Exception {
+    public static List<Object> awaitValues(Datastore store, String name, String query) throws Exception {
         List<Object> values = new ArrayList<>();
         await("the database " + name, () -> {
             try {
@@ -106,7 +106,7 @@ final class TestSqlClient implements AutoCloseable {
     }
 
     /** Returns the first column of a query's rows. */
-    static List<Object> values(Datastore store, String name, String query) throws SessionException {
+    public static List<Object> values(Datastore store, String name, String query) throws SessionException {
         List<Object> values = new ArrayList<>();
         for (Object[] row :
                 Objects.requireNonNull(run(store, name, query)).first().rows()) {

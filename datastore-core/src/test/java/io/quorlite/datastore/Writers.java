@@ -1,5 +1,6 @@
 package io.quorlite.datastore;
 
+import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.SafetyVerdict;
@@ -11,14 +12,14 @@ import java.util.concurrent.TimeoutException;
 
 /** Background clients that continuously write new keys, round-robin across the running members. */
 @SafetyVerdict
-final class Writers {
+public final class Writers {
     private final LoopbackCluster cluster;
     private final List<Thread> threads = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>(); // acknowledged and refused are guarded by this
     private final List<String> failed = new ArrayList<>();
     private volatile boolean stopped;
 
-    Writers(LoopbackCluster cluster, int count) {
+    public Writers(LoopbackCluster cluster, int count) {
         this.cluster = cluster;
         for (int i = 0; i < count; i++) {
             int number = i;
@@ -29,13 +30,13 @@ final class Writers {
     }
 
     /** Waits until {@code count} more writes are acknowledged. */
-    void awaitAcknowledged(int count) throws Exception {
+    public void awaitAcknowledged(int count) throws Exception {
         int before = acknowledged().size();
         LoopbackCluster.await(count + " more writes", () -> acknowledged().size() >= before + count);
     }
 
     /** Stops the clients and returns the keys whose writes were acknowledged. */
-    List<String> stop() throws InterruptedException {
+    public List<String> stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
             thread.join();
@@ -44,7 +45,7 @@ final class Writers {
     }
 
     /** Returns the keys whose writes definitely failed, and so must never appear. */
-    synchronized List<String> failed() {
+    public synchronized List<String> failed() {
         return List.copyOf(failed);
     }
 

@@ -2,11 +2,13 @@ package io.quorlite.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.membership.IdleReplica;
+import io.quorlite.internal.membership.MapRecords;
+import io.quorlite.internal.raft.memory.MemoryGroup;
+import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.Alarm.Type;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.memory.MemoryGroup;
-import io.quorlite.replication.memory.MemoryReplication;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,7 @@ import static io.quorlite.roles.QuorumGuard.Action.SHUT_OUT;
 import static io.quorlite.roles.QuorumGuard.Action.STOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.membership.roles.RoleMembers;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,9 @@
 package io.quorlite.jdbc;
 
+import io.quorlite.jdbc.internal.SessionConnection;
+import io.quorlite.jdbc.internal.TransactionState;
+import io.quorlite.jdbc.internal.Wrapped;
+import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;

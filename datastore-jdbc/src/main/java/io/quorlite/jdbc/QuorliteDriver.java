@@ -1,11 +1,14 @@
 package io.quorlite.jdbc;
 
+import io.quorlite.jdbc.internal.ClientInfo;
+import io.quorlite.jdbc.internal.metadata.DriverVersion;
+import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Condition;
-import io.quorlite.jdbc.session.DatabaseUrl;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.jdbc.session.internal.SessionProvider;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;

@@ -1,9 +1,9 @@
 package io.quorlite.jdbc;
 
-import io.quorlite.jdbc.session.DatabaseUrl;
 import io.quorlite.jdbc.session.PlainSessionSource;
-import io.quorlite.jdbc.session.SessionProvider;
 import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.jdbc.session.internal.SessionProvider;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

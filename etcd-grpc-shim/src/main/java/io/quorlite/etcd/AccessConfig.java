@@ -1,6 +1,7 @@
 package io.quorlite.etcd;
 
 import io.quorlite.auth.Caller;
+import io.quorlite.etcd.internal.auth.Passwords;
 import java.security.cert.X509Certificate;
 import java.util.function.Function;
 import javax.naming.InvalidNameException;

@@ -1,11 +1,12 @@
 package io.quorlite.etcd;
 
 import io.quorlite.datastore.Datastore;
+import io.quorlite.etcd.internal.EtcdServices;
 import io.quorlite.server.CallCounts;
 import io.quorlite.server.ClientLimits;
-import io.quorlite.server.GrpcServer;
-import io.quorlite.server.ReplicationView;
-import io.quorlite.server.ResponseMemoryLimiter;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import io.quorlite.server.internal.grpc.GrpcServer;
+import io.quorlite.server.internal.grpc.ReplicationView;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

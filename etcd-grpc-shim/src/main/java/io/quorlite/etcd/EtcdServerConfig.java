@@ -1,8 +1,9 @@
 package io.quorlite.etcd;
 
+import io.quorlite.etcd.internal.service.RequestLimits;
 import io.quorlite.server.ClientLimits;
-import io.quorlite.server.ConnectionSecurity;
-import io.quorlite.server.PortConfig;
+import io.quorlite.server.internal.grpc.ConnectionSecurity;
+import io.quorlite.server.internal.grpc.PortConfig;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
 import java.net.InetSocketAddress;

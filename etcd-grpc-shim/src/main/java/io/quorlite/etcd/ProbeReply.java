@@ -1,6 +1,6 @@
 package io.quorlite.etcd;
 
-import io.quorlite.server.HttpReply;
+import io.quorlite.server.internal.http.HttpReply;
 
 /**
  * The HTTP response to a health or metrics request, returned by {@link EtcdServer#probe}.

@@ -1,7 +1,9 @@
 package io.quorlite.etcd;
 
 import io.quorlite.datastore.Logins;
-import io.quorlite.jwt.JwtKey;
+import io.quorlite.etcd.internal.auth.CallerTokens;
+import io.quorlite.etcd.internal.auth.JwtTokens;
+import io.quorlite.etcd.internal.jwt.JwtKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.quorlite.counts.Durations;
-import io.quorlite.counts.Histogram;
+import io.quorlite.internal.metrics.Histogram;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

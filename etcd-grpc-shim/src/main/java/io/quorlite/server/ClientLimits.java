@@ -1,10 +1,11 @@
 package io.quorlite.server;
 
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
-import io.quorlite.datastore.HeapLimits;
+import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.server.internal.metrics.Descriptors;
 
 /**
- * The resource limits that all clients of a {@link GrpcServer} share, so that clients cannot use up the memory and file
+ * The resource limits that all clients of a {@code GrpcServer} share, so that clients cannot use up the memory and file
  * descriptors that the store needs. The defaults are derived from the process's heap, direct memory and file descriptor
  * limit; see {@code docs/limits.md}. All values must be positive.
  *

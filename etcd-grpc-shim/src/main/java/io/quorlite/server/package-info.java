@@ -1,7 +1,4 @@
-/**
- * The client listener. {@link io.quorlite.server.GrpcServer} serves gRPC and HTTP/1.1 on the same addresses, with one
- * set of limits for all clients. Services are plugged in as a {@link io.quorlite.server.ServiceFamily}.
- */
+/** The resource limits and call metrics of an {@link io.quorlite.etcd.EtcdServer}. */
 @NullMarked
 package io.quorlite.server;
 

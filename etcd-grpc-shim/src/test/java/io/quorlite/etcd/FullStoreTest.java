@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;

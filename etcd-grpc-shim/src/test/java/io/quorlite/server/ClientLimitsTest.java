@@ -2,6 +2,7 @@ package io.quorlite.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.server.internal.metrics.Descriptors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;

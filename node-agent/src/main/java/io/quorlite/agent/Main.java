@@ -7,7 +7,7 @@ import io.quorlite.agent.cli.RunLineParser;
 public final class Main {
     private Main() {}
 
-    /** Runs the command that {@code arguments} name and exits with its {@link io.quorlite.agent.refusal.ExitCode}. */
+    /** Runs the command that {@code arguments} name and exits with its {@link io.quorlite.agent.error.ExitCode}. */
     public static void main(String[] arguments) {
         System.exit(RunLineParser.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
     }

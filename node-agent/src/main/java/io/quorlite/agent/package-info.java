@@ -1,7 +1,6 @@
 /**
- * The node process and its command line. Contains no wire formats. Imports go one way: {@code cli} to {@code node},
- * {@code service} and {@code sysinfo}; {@code node} to {@code admin}; {@code admin} to {@code join}, {@code token} and
- * {@code pki}. Any package may import {@code config} and {@code refusal}, which import none of those packages.
+ * The node process and its command line. {@code DESIGN.md} in this directory describes the packages and the direction
+ * of their imports.
  */
 @NullMarked
 package io.quorlite.agent;

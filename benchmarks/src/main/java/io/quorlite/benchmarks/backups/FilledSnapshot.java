@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.backups;
 
 import com.google.protobuf.ByteString;
-import io.quorlite.bolt.BoltWriter;
 import io.quorlite.etcd.proto.kv.KeyValue;
+import io.quorlite.internal.etcdformat.bolt.BoltWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.quorlite.benchmarks.micro;
 
-import io.quorlite.command.Command;
-import io.quorlite.command.CommandCodec;
-import io.quorlite.command.Proposal;
-import io.quorlite.command.RequestId;
+import io.quorlite.internal.command.Command;
+import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.command.RequestId;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import java.util.List;

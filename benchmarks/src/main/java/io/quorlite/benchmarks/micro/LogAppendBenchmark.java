@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.micro;
 
-import io.quorlite.raft.log.LogOptions;
-import io.quorlite.raft.log.SegmentedLogStorage;
+import io.quorlite.internal.raft.log.LogOptions;
+import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
 import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
 import io.quorlite.sofajraft.entity.LogEntry;

@@ -3,15 +3,15 @@ package io.quorlite.faults.cluster;
 import java.util.concurrent.TimeUnit;
 
 /** A rate limiter without bursts: unused permits do not accumulate. Thread-safe. */
-final class RateLimiter {
+public final class RateLimiter {
     private final long intervalNanos;
     private long nextNanos = System.nanoTime();
 
-    RateLimiter(int perSecond) {
+    public RateLimiter(int perSecond) {
         intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
     }
 
-    void await() throws InterruptedException {
+    public void await() throws InterruptedException {
         long mine;
         synchronized (this) {
             mine = Math.max(nextNanos, System.nanoTime());

@@ -16,7 +16,7 @@ import net.bytebuddy.asm.Advice;
  * Mutants (deliberately injected bugs) that change the effect or the response of a write, or how often it is applied.
  */
 final class ApplyMutants {
-    private static final String DATASTORE = "io.quorlite.datastore.";
+    private static final String INTERNAL = "io.quorlite.internal.";
 
     private ApplyMutants() {}
 
@@ -27,7 +27,7 @@ final class ApplyMutants {
                                 "one member skips one log entry in forty",
                                 "register",
                                 Rewrite.advice(
-                                        DATASTORE + "StoreReplica",
+                                        INTERNAL + "node.StoreReplica",
                                         named("apply").and(takesArguments(List.class)),
                                         EntrySkipped.class))
                         .onOneNode(),
@@ -35,31 +35,33 @@ final class ApplyMutants {
                                 "applied-again",
                                 "entries that the database already contains are applied again after a restart",
                                 "register",
-                                Rewrite.advice(DATASTORE + "AppliedIndex", isConstructor(), AppliedAgain.class))
+                                Rewrite.advice(INTERNAL + "kv.read.AppliedIndex", isConstructor(), AppliedAgain.class))
                         .under("kill-one", 15),
                 Mutant.of(
                                 "sent-again",
                                 "a command of unknown outcome is proposed again",
                                 "watch",
-                                Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", SentAgain.class))
+                                Rewrite.advice(INTERNAL + "kv.proposal.Proposer$Entry", "unknown", SentAgain.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                                 "unknown-told-as-failed",
                                 "a command of unknown outcome is reported as rejected",
                                 "watch",
-                                Rewrite.advice(DATASTORE + "Proposer$Entry", "unknown", ReportedAsFailed.class))
+                                Rewrite.advice(
+                                        INTERNAL + "kv.proposal.Proposer$Entry", "unknown", ReportedAsFailed.class))
                         .under("kill-leader", 20),
                 Mutant.of(
                         "mod-revision-ignored",
                         "a transaction's comparison of a modification revision always succeeds",
                         "bank",
-                        Rewrite.advice("io.quorlite.mvcc.CompareEvaluator", "holdsFor", ModRevisionIgnored.class)),
+                        Rewrite.advice(
+                                "io.quorlite.internal.mvcc.CompareEvaluator", "holdsFor", ModRevisionIgnored.class)),
                 Mutant.of(
                         "put-without-previous",
                         "a put omits the requested previous value",
                         "watch",
                         Rewrite.advice(
-                                "io.quorlite.mvcc.ChangeWriter",
+                                "io.quorlite.internal.mvcc.ChangeWriter",
                                 named("put").and(takesArguments(2)),
                                 PreviousLost.class)),
                 Mutant.of(
@@ -67,12 +69,14 @@ final class ApplyMutants {
                         "a put's response has a revision that is one too low",
                         "watch",
                         Rewrite.advice(
-                                "io.quorlite.mvcc.ChangeWriter", named("put").and(takesArguments(2)), OneLow.class)),
+                                "io.quorlite.internal.mvcc.ChangeWriter",
+                                named("put").and(takesArguments(2)),
+                                OneLow.class)),
                 Mutant.of(
                                 "compaction-too-far",
                                 "compaction removes versions above the compacted revision",
                                 "kubernetes",
-                                Rewrite.advice("io.quorlite.history.Compaction", "startRound", TooFar.class))
+                                Rewrite.advice("io.quorlite.internal.kvstore.Compaction", "startRound", TooFar.class))
                         .under("none", 15));
     }
 

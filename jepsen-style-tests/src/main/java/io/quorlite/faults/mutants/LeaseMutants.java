@@ -3,14 +3,14 @@ package io.quorlite.faults.mutants;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
-import io.quorlite.command.Command;
+import io.quorlite.internal.command.Command;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
 /** Mutants (deliberately injected bugs) that break lease expiry or the deletion of attached keys. */
 final class LeaseMutants {
-    private static final String DEADLINES = "io.quorlite.lease.LeaseDeadlines";
-    private static final String KEEPER = "io.quorlite.datastore.LeaseKeeper";
+    private static final String DEADLINES = "io.quorlite.internal.lease.LeaseDeadlines";
+    private static final String KEEPER = "io.quorlite.internal.kv.lease.LeaseKeeper";
 
     private LeaseMutants() {}
 
@@ -24,7 +24,7 @@ final class LeaseMutants {
                                 Rewrite.advice(KEEPER, "tick", InSomeTerm.class),
                                 Rewrite.advice(KEEPER, "leadsIn", Skip.ReturningTrue.class),
                                 Rewrite.advice(
-                                        "io.quorlite.statemachine.KvStateMachine",
+                                        "io.quorlite.internal.statemachine.KvStateMachine",
                                         named("apply").and(takesArguments(3)),
                                         InAnyTerm.class))
                         .under("none", 15),
@@ -48,7 +48,8 @@ final class LeaseMutants {
                         "lease-keys-left",
                         "keys are not attached to their leases, and outlive them",
                         "lease",
-                        Rewrite.advice("io.quorlite.mvcc.ChangeWriter", "moveLease", Skip.ReturningNothing.class)));
+                        Rewrite.advice(
+                                "io.quorlite.internal.mvcc.ChangeWriter", "moveLease", Skip.ReturningNothing.class)));
     }
 
     static final class AlwaysLeading {

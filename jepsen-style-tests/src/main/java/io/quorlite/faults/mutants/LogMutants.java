@@ -6,8 +6,8 @@ import net.bytebuddy.asm.Advice;
 
 /** Mutants (deliberately injected bugs) that break durability, the commit quorum or corruption detection. */
 public final class LogMutants {
-    private static final String LOG = "io.quorlite.raft.log.";
-    private static final String CHECKSUM = "io.quorlite.history.Checksum";
+    private static final String LOG = "io.quorlite.internal.raft.log.";
+    private static final String CHECKSUM = "io.quorlite.internal.kvstore.table.Checksum";
 
     private LogMutants() {}
 
@@ -37,7 +37,10 @@ public final class LogMutants {
                                 "checkpoint-unsynced",
                                 "the Raft log is compacted beyond the durable state of the database",
                                 "append",
-                                Rewrite.advice("io.quorlite.sqlite.Checkpointer", "persist", NothingPersisted.class))
+                                Rewrite.advice(
+                                        "io.quorlite.internal.storage.sqlite.Checkpointer",
+                                        "persist",
+                                        NothingPersisted.class))
                         .under("power-all", 20),
                 Mutant.of(
                                 "database-unchecked",

@@ -10,7 +10,7 @@ import net.bytebuddy.asm.Advice;
 
 /** Mutants (deliberately injected bugs) that return wrong or stale read results. */
 final class ReadMutants {
-    private static final String EVALUATOR = "io.quorlite.mvcc.RangeEvaluator";
+    private static final String EVALUATOR = "io.quorlite.internal.mvcc.RangeEvaluator";
 
     private static final String ENGINE = "io.quorlite.sofajraft.core.NodeImpl";
 
@@ -31,7 +31,7 @@ final class ReadMutants {
                                 "read-from-here",
                                 "linearizable reads are served as serializable reads",
                                 "register",
-                                Rewrite.advice("io.quorlite.datastore.AppliedBarriers", "pass", NoBarrier.class))
+                                Rewrite.advice("io.quorlite.internal.kv.read.AppliedBarriers", "pass", NoBarrier.class))
                         .under("partition-one", 15),
                 Mutant.of(
                         "rows-one-revision-old",

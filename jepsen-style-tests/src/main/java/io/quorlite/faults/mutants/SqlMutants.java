@@ -12,6 +12,6 @@ final class SqlMutants {
                 "an SQL transaction commits although another one changed the data that it read",
                 "sql-bank",
                 // with a constant result hash, changed results appear unchanged
-                Rewrite.advice("io.quorlite.sql.ResultHash", "value", Skip.ReturningNothing.class)));
+                Rewrite.advice("io.quorlite.internal.sql.common.ResultHash", "value", Skip.ReturningNothing.class)));
     }
 }

@@ -13,7 +13,7 @@ import net.bytebuddy.asm.Advice;
 
 /** Mutants (deliberately injected bugs) that break the delivery of watch events. */
 final class WatchMutants {
-    private static final String WATCH = "io.quorlite.watch.";
+    private static final String WATCH = "io.quorlite.internal.watch.";
 
     private WatchMutants() {}
 
@@ -130,7 +130,7 @@ final class WatchMutants {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean advance(@Advice.This Object hub, @Advice.Argument(0) long revision)
                 throws ReflectiveOperationException {
-            Class<?> previous = Class.forName("io.quorlite.watch.PreviousVersions");
+            Class<?> previous = Class.forName("io.quorlite.internal.watch.PreviousVersions");
             Method publish = hub.getClass().getMethod("publish", long.class, List.class, previous);
             long told = (long) hub.getClass().getMethod("revision").invoke(hub);
             while (told < revision) {

@@ -66,10 +66,10 @@ class MutantsTest {
                 .filter(any -> any.name().equals("gap-after-copy"))
                 .findFirst()
                 .orElseThrow();
-        String type = "io.quorlite.watch.WatchHub";
+        String type = "io.quorlite.internal.watch.WatchHub";
         Class<?> hubs = new ServerLoader(Map.of(type, rewritten(mutant, type))).loadClass(type);
-        Class<?> limits = hubs.getClassLoader().loadClass("io.quorlite.watch.WatchLimits");
-        Class<?> history = hubs.getClassLoader().loadClass("io.quorlite.watch.WatchHistory");
+        Class<?> limits = hubs.getClassLoader().loadClass("io.quorlite.internal.watch.WatchLimits");
+        Class<?> history = hubs.getClassLoader().loadClass("io.quorlite.internal.watch.WatchHistory");
         Object empty =
                 Proxy.newProxyInstance(history.getClassLoader(), new Class<?>[] {history}, (self, method, given) -> 0L);
         Object hub = hubs.getConstructors()[0].newInstance(

@@ -1,7 +1,7 @@
 package io.quorlite.agent.backup;
 
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.backup;
 
 import io.quorlite.agent.backup.Retention.Stored;
-import io.quorlite.backup.BackupFiles;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ErrorReporter;
+import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.lifecycle.JoinCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +29,7 @@ public final class CommandLines {
      *
      * @param setUp customizes the picocli parser before the command runs
      */
-    static int execute(Map<String, String> environment, Consumer<CommandLine> setUp, String... arguments) {
+    public static int execute(Map<String, String> environment, Consumer<CommandLine> setUp, String... arguments) {
         Aliases.Translation translated = Aliases.of(arguments);
         List<String> words = translated.arguments();
         CommandLine commandLine = create(environment, words.isEmpty() ? "" : words.get(0));

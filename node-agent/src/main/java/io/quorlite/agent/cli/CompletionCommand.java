@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.error.ExitCode;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,7 +25,7 @@ final class CompletionCommand extends AgentCommand {
     Shell shell = Shell.BASH;
 
     @Override
-    ExitCode execute() {
+    public ExitCode execute() {
         CommandLine root = spec.root().commandLine();
         out().println(shell == Shell.FISH ? FishCompletion.of(root) : AutoComplete.bash("node-agent", root));
         return ExitCode.OK;

@@ -1,8 +1,10 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.GlobalOptions;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.Version;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.ExitCode;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Model.OptionSpec;
                 + " searching or for comparison with another version.")
 final class DocsCommand extends AgentCommand {
     @Override
-    ExitCode execute() {
+    public ExitCode execute() {
         CommandLine root = spec.root().commandLine();
         out().println("# node-agent " + Version.current());
         out().println();

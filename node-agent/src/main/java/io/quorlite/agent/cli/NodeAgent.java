@@ -1,5 +1,34 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.cluster.CertsCommand;
+import io.quorlite.agent.cli.cluster.DemoCommand;
+import io.quorlite.agent.cli.cluster.InspectCommand;
+import io.quorlite.agent.cli.cluster.LeaveCommand;
+import io.quorlite.agent.cli.cluster.MemberCommands;
+import io.quorlite.agent.cli.cluster.MembersCommand;
+import io.quorlite.agent.cli.cluster.MonitoringCommand;
+import io.quorlite.agent.cli.cluster.RecoverCommand;
+import io.quorlite.agent.cli.cluster.StatusCommand;
+import io.quorlite.agent.cli.cluster.TokenCommands;
+import io.quorlite.agent.cli.cluster.UiCommand;
+import io.quorlite.agent.cli.cluster.UpgradeCommand;
+import io.quorlite.agent.cli.common.VersionProvider;
+import io.quorlite.agent.cli.data.BackupCommand;
+import io.quorlite.agent.cli.data.DefragCommand;
+import io.quorlite.agent.cli.data.EventsCommand;
+import io.quorlite.agent.cli.data.ExportCommand;
+import io.quorlite.agent.cli.data.ImportCommand;
+import io.quorlite.agent.cli.data.KvCommand;
+import io.quorlite.agent.cli.data.RestoreCommand;
+import io.quorlite.agent.cli.data.SqlCommand;
+import io.quorlite.agent.cli.lifecycle.ConfigCommand;
+import io.quorlite.agent.cli.lifecycle.InitCommand;
+import io.quorlite.agent.cli.lifecycle.JoinCommand;
+import io.quorlite.agent.cli.lifecycle.LifecycleCommands;
+import io.quorlite.agent.cli.lifecycle.ResetCommand;
+import io.quorlite.agent.cli.lifecycle.RunCommand;
+import io.quorlite.agent.cli.lifecycle.ServiceCommands;
+import io.quorlite.agent.cli.lifecycle.SysinfoCommand;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -13,7 +42,7 @@ import picocli.CommandLine.HelpCommand;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
         synopsisSubcommandLabel = "COMMAND")
-final class NodeAgent {
+public final class NodeAgent {
     private static final List<Sub> COMMANDS = List.of(
             new Sub("demo", DemoCommand.class),
             new Sub("init", InitCommand.class),
@@ -85,7 +114,7 @@ final class NodeAgent {
         return parser;
     }
 
-    static boolean isCommand(String firstArgument) {
+    public static boolean isCommand(String firstArgument) {
         return COMMANDS.stream().anyMatch(sub -> sub.name.equals(firstArgument));
     }
 }

@@ -1,5 +1,9 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.ErrorReporter;
+import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.lifecycle.NodeRun;
+import io.quorlite.agent.cli.lifecycle.SettingsSource;
 import io.quorlite.agent.config.Key;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;

@@ -1,13 +1,17 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.admin.ClusterStatus;
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.cli.common.Colours;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.lifecycle.NodeRun;
+import io.quorlite.agent.cli.lifecycle.NodeSetup;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.rehearsal.EtcdCalls;
+import io.quorlite.agent.warmup.EtcdCalls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

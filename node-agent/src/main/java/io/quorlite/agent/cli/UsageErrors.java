@@ -1,9 +1,11 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.output.ErrorJson;
+import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.EtcdSettings;
 import io.quorlite.agent.config.Spelling;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -1,14 +1,18 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.VersionProvider;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Version;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
 @Command(name = "version", description = "Shows this binary's version and the etcd version that it reports to clients.")
 final class VersionCommand extends AgentCommand {
     @Override
-    ExitCode execute() {
+    public ExitCode execute() {
         String etcd = io.quorlite.etcd.EtcdServerConfig.DEFAULT_VERSION;
         if (global.output.isMachine()) {
             Output.machine(out(), global.output, "Version", Map.of("nodeAgent", Version.current(), "etcd", etcd));

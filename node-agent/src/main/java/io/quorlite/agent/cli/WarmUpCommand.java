@@ -1,8 +1,9 @@
 package io.quorlite.agent.cli;
 
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.rehearsal.EtcdCalls;
-import io.quorlite.agent.rehearsal.OrdinaryCalls;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.warmup.EtcdCalls;
+import io.quorlite.agent.warmup.OrdinaryCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -63,7 +64,7 @@ final class WarmUpCommand extends AgentCommand {
     @Nullable Path sqliteLibrary;
 
     @Override
-    ExitCode execute() throws Exception {
+    public ExitCode execute() throws Exception {
         if (sqliteLibrary != null) {
             copySqliteLibrary(sqliteLibrary);
         }

@@ -1,4 +1,4 @@
-/** The {@code node-agent} commands and their terminal output. */
+/** The entry point of the command line: the list of commands, argument parsing, help and shell completion. */
 @NullMarked
 package io.quorlite.agent.cli;
 

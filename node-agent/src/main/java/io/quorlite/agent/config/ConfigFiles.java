@@ -1,9 +1,9 @@
 package io.quorlite.agent.config;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ErrorTranslator;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.files.DurableFile;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.databases;
 
-import io.quorlite.agent.sql.Names;
+import io.quorlite.agent.shell.Names;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

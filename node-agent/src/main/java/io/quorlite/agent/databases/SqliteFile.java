@@ -1,10 +1,10 @@
 package io.quorlite.agent.databases;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.sql.Names;
-import io.quorlite.sqlite.CorruptDatabaseException;
-import io.quorlite.sqlite.DatabaseCopies;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.shell.Names;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

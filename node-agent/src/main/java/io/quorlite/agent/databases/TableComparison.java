@@ -1,9 +1,9 @@
 package io.quorlite.agent.databases;
 
 import io.quorlite.agent.databases.Transfer.Progress;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.sql.Names;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.shell.Names;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,10 +1,10 @@
 package io.quorlite.agent.databases;
 
 import io.quorlite.agent.databases.SqliteFile.Schema;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.sql.Names;
-import io.quorlite.agent.sql.SqlErrors;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.shell.Names;
+import io.quorlite.agent.shell.SqlErrors;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

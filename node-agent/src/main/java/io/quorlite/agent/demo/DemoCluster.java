@@ -1,9 +1,9 @@
 package io.quorlite.agent.demo;
 
-import io.quorlite.agent.admin.NodeStatus;
-import io.quorlite.agent.admin.StatusPage;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.server.StatusPage;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.demo;
 
-import io.quorlite.agent.admin.AdminClient;
-import io.quorlite.agent.admin.Endpoint;
-import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.BackgroundProcess;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.http;
 
-import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.error.AgentException;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.http;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON form of an error, used both in admin API responses and in the machine-readable output of CLI commands. */

@@ -1,7 +1,7 @@
 package io.quorlite.agent.http;
 
+import io.quorlite.internal.mvcc.Excerpt;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.mvcc.Excerpt;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

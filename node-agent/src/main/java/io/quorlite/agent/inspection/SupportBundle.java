@@ -1,6 +1,6 @@
 package io.quorlite.agent.inspection;
 
-import io.quorlite.agent.refusal.ErrorTranslator;
+import io.quorlite.agent.error.ErrorTranslator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,8 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.join.JoinGrant.Peer;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.CaRecords.Issue;
@@ -10,17 +13,14 @@ import io.quorlite.agent.pki.Pem;
 import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.RenewalSettings;
 import io.quorlite.agent.pki.Revocations;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.membership.ExpectedMembers;
+import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.ExpectedMember;
-import io.quorlite.members.ExpectedMembers;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.roles.MemberAttributes;
 import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.roles.MemberAttributes;
+import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.pki.CertificateRequests;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.SpkiPin;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.agent.token.TokenSecret;
 import io.quorlite.replication.PeerAddress;

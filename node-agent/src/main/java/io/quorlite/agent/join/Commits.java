@@ -1,7 +1,7 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;

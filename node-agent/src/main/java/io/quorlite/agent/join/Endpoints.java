@@ -1,10 +1,10 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.pki.SpkiPin;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;

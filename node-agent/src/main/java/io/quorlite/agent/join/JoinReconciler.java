@@ -1,14 +1,14 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.Revocations;
-import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.MemberAttributes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;

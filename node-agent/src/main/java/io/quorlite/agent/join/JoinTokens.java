@@ -1,12 +1,12 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.Revocations;
 import io.quorlite.agent.pki.SpkiPin;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.agent.token.TokenSecret;

@@ -1,11 +1,12 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.AdminClient;
-import io.quorlite.agent.admin.Endpoint;
-import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.logging.JsonLogLayout;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

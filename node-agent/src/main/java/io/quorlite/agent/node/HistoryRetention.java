@@ -3,7 +3,7 @@ package io.quorlite.agent.node;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Key;
-import io.quorlite.agent.refusal.AgentException;
+import io.quorlite.agent.error.AgentException;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.quorlite.agent.node;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.http.Json;
 import io.quorlite.datastore.DatastoreConfig.Invitation;
-import io.quorlite.files.DurableFile;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.NodeRecord;
+import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.pki.Revocations;
 import io.quorlite.datastore.Datastore;
-import io.quorlite.files.DurableFile;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

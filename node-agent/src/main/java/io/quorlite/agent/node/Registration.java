@@ -1,8 +1,8 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.NodeRecord;
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.join.AttributeRecords;
-import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;

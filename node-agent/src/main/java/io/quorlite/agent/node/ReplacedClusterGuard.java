@@ -1,14 +1,14 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.SplitBrainCheck.Successor;
 import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.datastore.Datastore;
-import io.quorlite.files.DurableFile;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.MemberProgress;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,14 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.ClusterStatus;
-import io.quorlite.agent.admin.RunningConfiguration;
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.routes.RunningConfiguration;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ErrorTranslator;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.logging.AgentLogging;
+import io.quorlite.agent.logging.JdkLogBridge;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.IOException;

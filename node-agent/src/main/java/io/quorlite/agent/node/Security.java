@@ -1,10 +1,11 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.AdminCaller;
-import io.quorlite.agent.admin.AdminServer;
-import io.quorlite.agent.admin.NodeCleanup;
+import io.quorlite.agent.admin.routes.NodeCleanup;
+import io.quorlite.agent.admin.server.AdminCaller;
+import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Version;
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.ClusterState;
 import io.quorlite.agent.join.JoinReconciler;
@@ -17,7 +18,6 @@ import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.pki.RenewalSettings;
-import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
 import java.io.IOException;

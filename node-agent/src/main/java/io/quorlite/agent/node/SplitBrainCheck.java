@@ -1,12 +1,12 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.AdminClient;
-import io.quorlite.agent.admin.Endpoint;
-import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.node.Peers.Peer;
 import io.quorlite.agent.pki.CertificateRole;
 import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.refusal.AgentException;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,12 +2,12 @@ package io.quorlite.agent.page;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorlite.agent.admin.StatusPage;
+import io.quorlite.agent.admin.server.StatusPage;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ErrorTranslator;
-import io.quorlite.agent.refusal.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

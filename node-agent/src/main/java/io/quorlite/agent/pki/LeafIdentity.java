@@ -1,7 +1,7 @@
 package io.quorlite.agent.pki;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;

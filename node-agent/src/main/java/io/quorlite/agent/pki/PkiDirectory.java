@@ -1,6 +1,6 @@
 package io.quorlite.agent.pki;
 
-import io.quorlite.files.DurableFile;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

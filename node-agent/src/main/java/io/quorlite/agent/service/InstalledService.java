@@ -1,9 +1,9 @@
 package io.quorlite.agent.service;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.files.DurableFile;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.token;
 
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.pki.IpLiteral;
 import io.quorlite.agent.pki.SpkiPin;
-import io.quorlite.agent.refusal.Suggestion;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.roles.Role;
 import java.security.SecureRandom;

@@ -17,7 +17,7 @@ public record TraceSettings(URI endpoint, int samplesPerMillion) {
     /**
      * Reads the settings. Returns empty if no tracing endpoint is configured.
      *
-     * @throws io.quorlite.agent.refusal.AgentException if a setting is invalid
+     * @throws io.quorlite.agent.error.AgentException if a setting is invalid
      */
     public static Optional<TraceSettings> of(Configuration configuration) {
         long samples = configuration.number(Key.TRACING_SAMPLES, 0);

@@ -1,17 +1,17 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.admin.AdminClient;
-import io.quorlite.agent.admin.Endpoint;
-import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Version;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.service.ServiceProgram;
-import io.quorlite.directory.StoppedDirectory;
-import io.quorlite.files.DurableFile;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

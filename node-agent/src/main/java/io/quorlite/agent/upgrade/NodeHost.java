@@ -28,7 +28,7 @@ interface NodeHost {
     /**
      * Starts the node with {@code program} and waits until it has caught up and is ready.
      *
-     * @throws io.quorlite.agent.refusal.AgentException if the node exits or the wait times out
+     * @throws io.quorlite.agent.error.AgentException if the node exits or the wait times out
      */
     void start(NodeBinary binary) throws IOException, InterruptedException;
 }

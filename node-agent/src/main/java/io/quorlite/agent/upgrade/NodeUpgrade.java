@@ -1,8 +1,8 @@
 package io.quorlite.agent.upgrade;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.admin.ClusterStatus;
-import io.quorlite.agent.admin.MemberStatus;
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.members.Release;
 import java.util.Optional;
 import java.util.function.Predicate;

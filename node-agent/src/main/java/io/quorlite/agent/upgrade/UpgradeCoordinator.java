@@ -1,15 +1,15 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.admin.AdminClient;
-import io.quorlite.agent.admin.ClusterStatus;
-import io.quorlite.agent.admin.Endpoint;
-import io.quorlite.agent.admin.MemberStatus;
-import io.quorlite.agent.admin.NodeStatus;
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.copy.ClientCredentials;
-import io.quorlite.agent.copy.EtcdConnection;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.migration.ClientCredentials;
+import io.quorlite.agent.migration.EtcdConnection;
 import io.quorlite.members.Release;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.quorlite.agent.upgrade;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorlite.agent.copy.EtcdConnection;
+import io.quorlite.agent.migration.EtcdConnection;
 import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
 import io.quorlite.etcd.proto.rpc.LeaseRevokeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseTimeToLiveRequest;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 /**

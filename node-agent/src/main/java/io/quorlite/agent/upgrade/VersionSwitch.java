@@ -1,9 +1,9 @@
 package io.quorlite.agent.upgrade;
 
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ErrorTranslator;
-import io.quorlite.agent.refusal.ExitCode;
-import io.quorlite.agent.refusal.Suggestion;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.upgrade.UpgradeState.Failure;
 import io.quorlite.agent.upgrade.UpgradeState.Step;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.quorlite.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.backup.BackupFiles;
-import io.quorlite.backup.EncryptedBackup;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.backup.Retention.Stored;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFiles;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.lifecycle.ConfigOptions;
+import io.quorlite.agent.cli.lifecycle.RunCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

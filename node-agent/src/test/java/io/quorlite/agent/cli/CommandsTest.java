@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorlite.agent.cli.lifecycle.NodeSetup;
+import io.quorlite.agent.cli.lifecycle.OldData;
+import io.quorlite.agent.cli.lifecycle.TokenText;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.token.JoinToken;
-import io.quorlite.directory.DirectoryLock;
+import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.RealTime;

@@ -2,6 +2,8 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.cli.lifecycle.NodeRun;
+import io.quorlite.agent.cli.lifecycle.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

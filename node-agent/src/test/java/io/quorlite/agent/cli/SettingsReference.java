@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.lifecycle.ConfigSetCommand;
 import io.quorlite.agent.config.Key;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.agent.config.DataFolder;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.directory.DirectoryLock;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.quorlite.agent.node;
 
-import io.quorlite.agent.admin.Routes;
+import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
 import io.quorlite.testing.FreePorts;

@@ -2,10 +2,10 @@ package io.quorlite.agent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.admin.AdminCaller;
-import io.quorlite.agent.admin.AdminServer;
-import io.quorlite.agent.admin.NodeStatus;
-import io.quorlite.agent.admin.Routes;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.server.AdminCaller;
+import io.quorlite.agent.admin.server.AdminServer;
+import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.node.Peers.Peer;
 import io.quorlite.agent.node.SplitBrainCheck.Successor;
 import io.quorlite.agent.pki.Credentials;

@@ -2,7 +2,7 @@ package io.quorlite.agent.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.copy.LiveStore;
+import io.quorlite.agent.migration.LiveStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.quorlite.agent.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.admin.ClusterStatus;
+import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
-import io.quorlite.agent.refusal.AgentException;
-import io.quorlite.agent.refusal.ExitCode;
 import io.quorlite.agent.sysinfo.Finding;
 import io.quorlite.agent.sysinfo.Finding.Verdict;
 import io.quorlite.members.Release;

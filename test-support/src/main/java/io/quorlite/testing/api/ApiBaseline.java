@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * in a baseline, so all other classes may move or change. Run the program in the project's root, with the release on the class path.
  */
 public final class ApiBaseline {
-    private static final List<String> MODULES =
-            List.of("datastore-core", "datastore-jdbc", "datastore-testkit", "etcd-grpc-shim");
+    private static final List<String> MODULES = List.of(
+            "datastore-core", "datastore-jdbc", "datastore-sql-protocol", "datastore-testkit", "etcd-grpc-shim");
 
     private static final Pattern ENTRY_POINT = Pattern.compile(
             "io/quorlite/(datastore/\\w+|testkit/\\w+|etcd/EtcdServer|jdbc/Quorlite(Driver|DataSource))\\.class");
@@ -119,9 +119,8 @@ public final class ApiBaseline {
 
     private void write(String module) throws IOException {
         Path baseline = Path.of(module, "src", "test", "api-baseline.jar");
-        List<Class<?>> types = api.values().stream()
-                .filter(type -> jarOf(type).startsWith(module + "-"))
-                .toList();
+        List<Class<?>> types =
+                api.values().stream().filter(type -> belongsTo(type, module)).toList();
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(baseline))) {
             for (Class<?> type : types) {
                 ZipEntry entry = new ZipEntry(type.getName().replace('.', '/') + ".class");
@@ -133,6 +132,13 @@ public final class ApiBaseline {
             }
         }
         System.out.println(baseline + ": " + types.size() + " classes");
+    }
+
+    /** Release 0.2 had the session interface in the driver's JAR; the baseline belongs to the module that has it now. */
+    private static boolean belongsTo(Class<?> type, String module) {
+        return type.getPackageName().equals("io.quorlite.jdbc.session")
+                ? module.equals("datastore-sql-protocol")
+                : jarOf(type).startsWith(module + "-");
     }
 
     private static String jarOf(Class<?> type) {

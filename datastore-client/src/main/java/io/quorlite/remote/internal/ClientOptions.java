@@ -1,0 +1,160 @@
+package io.quorlite.remote.internal;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
+import java.io.File;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection and authentication options of a JDBC URL.
+ *
+ * @param user the etcd user name; null to connect without a user, or as the user named in the client certificate
+ * @param tls the TLS context; null for plaintext
+ * @param plain whether the URL explicitly requests plaintext with {@code tls=false}
+ * @param create whether to create the database if it does not exist
+ */
+record ClientOptions(
+        @Nullable String user,
+        String password,
+        @Nullable SslContext tls,
+        boolean plain,
+        boolean create,
+        int connectMillis) {
+    private static final int CONNECT_SECONDS = 5;
+    private static final int CONNECT_SECONDS_MAX = 600;
+
+    /**
+     * The names of all valid JDBC URL options, including {@code readLevel} and {@code transactionMode}, which the
+     * driver handles before this class parses the rest.
+     */
+    private static final Set<String> NAMES = Set.of(
+            "cacert",
+            "cert",
+            "connectTimeout",
+            "create",
+            "key",
+            "password",
+            "readLevel",
+            "tls",
+            "transactionMode",
+            "user");
+
+    /**
+     * Parses and validates the options of a URL.
+     *
+     * @throws SessionException if an option is unknown or invalid
+     */
+    static ClientOptions of(Map<String, String> options) throws SessionException {
+        for (String name : new TreeSet<>(options.keySet())) {
+            if (!NAMES.contains(name)) {
+                // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
+                throw invalidOption((options.containsKey("password")
+                                ? "unknown option, or the password contains a & that is not escaped as %26"
+                                : "unknown option \"" + name + "\"")
+                        + "; valid options are " + String.join(", ", new TreeSet<>(NAMES)));
+            }
+        }
+        String user = options.get("user");
+        if (user == null && options.containsKey("password")) {
+            throw invalidOption("the password option requires the user option");
+        }
+        return new ClientOptions(
+                user == null || user.isEmpty() ? null : user,
+                options.getOrDefault("password", ""),
+                context(options),
+                !isTrue(options, "tls", true),
+                isTrue(options, "create", true),
+                1_000 * seconds(options));
+    }
+
+    /**
+     * Checks that the user's password will not be sent unencrypted by accident.
+     *
+     * @throws SessionException if the password would be sent in plaintext to a non-loopback address, and the URL does
+     *     not contain {@code tls=false}
+     */
+    void requireSafe(HostAndPort address) throws SessionException {
+        if (!password.isEmpty() && tls == null && !plain && !address.isLoopback()) {
+            throw invalidOption("the password would be sent to " + address
+                    + " unencrypted; set cacert or tls=true to use TLS, or tls=false to allow plaintext");
+        }
+    }
+
+    private static SessionException invalidOption(String message) {
+        return new SessionException(Condition.UNREACHABLE, message);
+    }
+
+    private static boolean isTrue(Map<String, String> options, String name, boolean otherwise) throws SessionException {
+        String value = options.get(name);
+        if (value == null) {
+            return otherwise;
+        }
+        if (!value.equals("true") && !value.equals("false")) {
+            throw invalidOption(name + " must be true or false, not \"" + value + "\"");
+        }
+        return value.equals("true");
+    }
+
+    private static int seconds(Map<String, String> options) throws SessionException {
+        String value = options.getOrDefault("connectTimeout", String.valueOf(CONNECT_SECONDS));
+        if (!value.matches("[0-9]{1,3}")
+                || Integer.parseInt(value) < 1
+                || Integer.parseInt(value) > CONNECT_SECONDS_MAX) {
+            throw invalidOption(
+                    "connectTimeout must be between 1 and " + CONNECT_SECONDS_MAX + " seconds, not \"" + value + "\"");
+        }
+        return Integer.parseInt(value);
+    }
+
+    private static @Nullable SslContext context(Map<String, String> options) throws SessionException {
+        File caFile = file(options, "cacert");
+        File certificate = file(options, "cert");
+        File key = file(options, "key");
+        boolean hasTlsFiles = caFile != null || certificate != null || key != null;
+        if (!isTrue(options, "tls", hasTlsFiles)) {
+            if (hasTlsFiles) {
+                throw invalidOption("tls=false cannot be combined with cacert, cert or key");
+            }
+            return null;
+        }
+        if ((certificate == null) != (key == null)) {
+            throw invalidOption("the options cert and key must be set together");
+        }
+        String reading = "cacert";
+        try {
+            // The JDK's TLS provider needs no native library to be unpacked.
+            SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+            if (caFile != null) {
+                context.trustManager(caFile);
+            }
+            reading = "cert and key";
+            if (certificate != null) {
+                context.keyManager(certificate, key);
+            }
+            return context.build();
+        } catch (SSLException | IllegalArgumentException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw invalidOption("cannot load " + reading + " (PEM format is required): " + cause.getMessage());
+        }
+    }
+
+    private static @Nullable File file(Map<String, String> options, String name) throws SessionException {
+        String value = options.get(name);
+        if (value == null) {
+            return null;
+        }
+        File file = new File(value);
+        if (!file.isFile() || !file.canRead()) {
+            throw invalidOption(name + ": the file " + file.getAbsolutePath() + " does not exist or is not readable");
+        }
+        return file;
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorlite.remote.internal;
+
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
+import java.net.URI;
+import java.net.URISyntaxException;
+
+/** The address of a member's client port. */
+record HostAndPort(String host, int port) {
+    /** The default port, the same as for etcd clients. */
+    private static final int PORT = 2379;
+
+    /**
+     * Parses {@code HOST} or {@code HOST:PORT}.
+     *
+     * @throws SessionException if the address is malformed
+     */
+    static HostAndPort parse(String text) throws SessionException {
+        try {
+            URI uri = new URI("sql://" + text);
+            if (uri.getHost() != null && uri.getUserInfo() == null && uri.getPort() != 0 && uri.getPort() < 1 << 16) {
+                return new HostAndPort(uri.getHost(), uri.getPort() < 0 ? PORT : uri.getPort());
+            }
+        } catch (URISyntaxException e) {
+            // reported below
+        }
+        throw new SessionException(
+                Condition.UNREACHABLE, "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
+    }
+
+    /** Returns whether the host is {@code localhost} or a loopback address literal. Does no DNS lookup. */
+    boolean isLoopback() {
+        return host.equalsIgnoreCase("localhost") || host.equals("[::1]") || host.matches("127(\\.\\d{1,3}){3}");
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

@@ -1,0 +1,275 @@
+package io.quorlite.internal.backup;
+
+import io.quorlite.backup.Backup;
+import io.quorlite.backup.BackupFacts;
+import io.quorlite.backup.BackupFile.Verified;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.checksum.ChecksumTrailer;
+import io.quorlite.internal.kvstore.file.AppendedDatabases;
+import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.kvstore.index.IndexSize;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.storage.bundle.CorruptBundleException;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.storage.directory.MemberSettings;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes, verifies and restores backup files. A backup file is a SQLite database with the clients' data and a metadata
+ * table {@code backup}, followed by a line with a SHA-256 checksum. The file name has no significance. Stateless.
+ */
+public final class BackupFiles {
+    /**
+     * The number of revisions by which a restore raises the backup's revision, as etcd recommends. The gap exceeds what
+     * the cluster is expected to have written since the backup, so no revision is reused.
+     */
+    public static final long REVISIONS_SKIPPED = 1_000_000_000;
+
+    private static final Logger log = LoggerFactory.getLogger(BackupFiles.class);
+    private static final String TEMPORARY_SUFFIX = ".part";
+
+    private BackupFiles() {}
+
+    /**
+     * Writes a backup file with owner-only permissions. The file gets its final name only after it is complete and
+     * synced.
+     *
+     * @param copy a snapshot of a member's key-value store with the SQL databases appended; this method modifies the
+     *     snapshot, so it cannot be used again
+     * @param backup the metadata, without the list of SQL databases
+     * @param throttle throttles the work
+     * @return the metadata, with the list of SQL databases
+     * @throws FileAlreadyExistsException if {@code file} exists
+     */
+    public static Backup write(Path copy, Path file, Backup backup, Throttle throttle) throws IOException {
+        requireNew(file);
+        return write(SnapshotSqlFiles.of(copy, throttle), copy, file, backup, throttle);
+    }
+
+    /**
+     * Writes a backup from the key-value snapshot {@code copy} and the SQL database files in {@code directory}. Can be
+     * retried after an interruption.
+     */
+    public static Backup write(Path copy, Path directory, Path file, Backup backup, Throttle throttle)
+            throws IOException {
+        requireNew(file);
+        return write(SnapshotSqlFiles.in(directory, copy), copy, file, backup, throttle);
+    }
+
+    private static Backup write(SnapshotSqlFiles sqlFiles, Path copy, Path file, Backup backup, Throttle throttle)
+            throws IOException {
+        Path unfinished = temporaryPath(DataDirectory.checkedAbsolutePath(file));
+        try (SnapshotSqlFiles databases = sqlFiles) {
+            createPrivate(unfinished);
+            Backup completeMetadata = BackupMetadata.withDatabases(backup, databases.names(), databases.leftOut());
+            StoreFile.toBackup(copy, unfinished, BackupMetadata.toRows(completeMetadata), databases.detach(), throttle);
+            databases.appendTo(unfinished, throttle);
+            ChecksumTrailer.append(unfinished, throttle);
+            DurableFile.rename(unfinished, file);
+            return completeMetadata;
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    public static void requireNew(Path file) throws IOException {
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+    }
+
+    /** Returns the temporary path that a backup has while it is being written. */
+    public static Path temporaryPath(Path file) {
+        return file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
+    }
+
+    /** Creates an empty file with owner-only permissions, replacing any file left by an interrupted attempt. */
+    public static void createPrivate(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Returns whether the file starts like a backup, encrypted or not. */
+    public static boolean looksLikeBackup(Path file) throws IOException {
+        return isDatabase(file) || EncryptedBackup.isEncryptedBackup(file);
+    }
+
+    /**
+     * Returns whether the file starts with the header of a Quorlite database. Such a file may be a backup, possibly a
+     * corrupt one.
+     */
+    public static boolean isDatabase(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return StoreFile.isStoreFile(in.readNBytes(StoreFile.HEAD_LENGTH));
+        }
+    }
+
+    /**
+     * Reads the metadata of a backup, encrypted or not. Fast: it checks only that the file is not truncated.
+     *
+     * @throws DamagedBackupException if the file is not a backup, or is truncated
+     */
+    public static Backup read(Path file) throws IOException {
+        if (EncryptedBackup.isEncryptedBackup(file)) {
+            return EncryptedBackup.read(file);
+        }
+        ChecksumTrailer.requirePresent(file);
+        return readMetadata(file);
+    }
+
+    /**
+     * Reads the whole backup and verifies the file's checksum and every record.
+     *
+     * @throws DamagedBackupException if the backup is corrupt
+     */
+    public static Verified verify(Path file) throws IOException {
+        return verify(file, Throttle.none());
+    }
+
+    /** Verifies the checksum and every record of a backup, throttled by {@code pace}. */
+    public static Verified verify(Path file, Throttle throttle) throws IOException {
+        String hash = ChecksumTrailer.check(file, throttle);
+        Backup backup = readMetadata(file);
+        try {
+            StorePosition position = StoreFile.verify(file, throttle).position();
+            if (position.revision() != backup.revision()) {
+                throw new DamagedBackupException("the backup's metadata states revision " + backup.revision()
+                        + ", but its data is at revision " + position.revision());
+            }
+            AppendedDatabases.in(file, Files.size(file) - ChecksumTrailer.LENGTH)
+                    .verify(file, throttle::step);
+        } catch (CorruptBundleException e) {
+            throw new DamagedBackupException("the backup's SQL databases are corrupt: " + e.getMessage());
+        } catch (StorageException e) {
+            throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
+        }
+        return new Verified(backup, Files.size(file), hash);
+    }
+
+    /**
+     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot, which members check
+     * before an online restore. Takes time in proportion to the number of keys.
+     *
+     * @throws DamagedBackupException if the file is neither, or is truncated
+     */
+    public static BackupFacts facts(Path file) throws IOException {
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
+            return EtcdSnapshot.facts(file);
+        }
+        Backup backup = read(file);
+        long bytes = Files.size(file) - ChecksumTrailer.LENGTH;
+        try {
+            Path located = DataDirectory.checkedAbsolutePath(file);
+            return new BackupFacts(
+                    backup.clusterId(),
+                    backup.revision(),
+                    bytes,
+                    StoreFile.schema(located),
+                    IndexSize.ofFile(located),
+                    backup.created().getEpochSecond());
+        } catch (StorageException e) {
+            throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
+        }
+    }
+
+    /** Counts the keys in a backup. Takes time in proportion to its size. */
+    public static long keys(Path file) throws IOException {
+        return StoreFile.keys(file);
+    }
+
+    /**
+     * Creates the data directory of a new single-node cluster from a backup. Open the member afterwards with the same
+     * {@code settings}; other members can then join it. {@link RestoreRevision} chooses the first revision. All earlier
+     * revisions are compacted, so watchers of the old cluster get a compaction error and relist.
+     *
+     * @param file a backup or an etcd snapshot; not modified
+     * @param directory must not contain a member's data; if the restore is interrupted, no member can open the
+     *     directory
+     * @param settings must name neither peers nor a cluster to join
+     * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
+     * @throws DamagedBackupException if the backup is corrupt
+     */
+    public static Verified restore(Path file, Path directory, MemberSettings settings, long newestSeenRevision)
+            throws IOException {
+        return restore(file, directory, settings, newestSeenRevision, 0);
+    }
+
+    /**
+     * Creates the data directory of a new single-node cluster from a backup.
+     *
+     * @param newestSeenRevision the newest revision that clients are known to have seen; 0 if unknown
+     * @param bump the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
+     */
+    public static Verified restore(
+            Path file, Path directory, MemberSettings settings, long newestSeenRevision, long bump) throws IOException {
+        Verified[] verified = new Verified[1];
+        try (StoppedDirectory made = StoppedDirectory.create(directory, settings, database -> {
+            copy(file, database);
+            verified[0] = verify(database); // verify the copy, because that is the file the member will use
+            ChecksumTrailer.remove(database);
+            Backup backup = verified[0].backup();
+            long revision = new RestoreRevision(Instant.now(), bump)
+                    .ofNewCluster(backup.revision(), backup.created(), newestSeenRevision);
+            StoreFile.toNewClusterDatabase(database, revision - backup.revision());
+        })) {
+            log.info(
+                    "member {} was restored from the backup {} into the data directory {}",
+                    made.identity().name(),
+                    file,
+                    directory);
+        }
+        return verified[0];
+    }
+
+    /**
+     * Returns a first revision for a restored cluster that no client has seen: the backup's revision plus a multiple of
+     * {@link #REVISIONS_SKIPPED} that puts it far above {@code seen}. {@link RestoreRevision} uses it if the revision
+     * derived from the wall clock is not above {@code seen}.
+     *
+     * @param revision the backup's revision
+     * @param newestSeenRevision the newest revision that clients are known to have seen
+     */
+    public static long firstRevision(long revision, long newestSeenRevision) {
+        long since = Math.max(0, newestSeenRevision - revision);
+        long times = 1 + (since + REVISIONS_SKIPPED / 2) / REVISIONS_SKIPPED;
+        return revision + times * REVISIONS_SKIPPED;
+    }
+
+    /**
+     * Copies a backup, or converts an etcd snapshot, to {@code database}. Does not copy the permissions, because the
+     * backup may be read-only.
+     */
+    private static void copy(Path file, Path database) throws IOException {
+        DatabaseCopies.requireSpace(Files.size(file), database.resolveSibling(""));
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
+            var unused = EtcdSnapshot.toBackup(file, database);
+            return;
+        }
+        createPrivate(database);
+        try (OutputStream out = Files.newOutputStream(database)) {
+            Files.copy(file, out);
+        }
+    }
+
+    private static Backup readMetadata(Path file) throws IOException {
+        try {
+            return BackupMetadata.parse(StoreFile.backupMetadata(DataDirectory.checkedAbsolutePath(file)));
+        } catch (StorageException e) {
+            throw new DamagedBackupException("the file cannot be read as a database: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.quorlite.internal.backup.online;
+
+import io.quorlite.backup.Backup;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.read.ReadPath;
+import io.quorlite.internal.kv.state.StoreSnapshots;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.disk.DiskSpace;
+import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates online backups of this member, one at a time. It takes the same kind of snapshot that followers receive, then
+ * hashes it and writes the backup file, throttled so that the live store is not slowed down. Methods block.
+ * Thread-safe.
+ */
+public final class BackupCalls {
+    private static final Logger log = LoggerFactory.getLogger(BackupCalls.class);
+
+    private final DataDirectory directory;
+    private final StoreState state;
+    private final StoreSnapshots snapshots;
+    private final DiskSpace disk;
+    private final ReadPath reads;
+    private final InstantSource clock;
+    private final ReentrantLock inProgress = new ReentrantLock();
+    private final BackupDownloads downloads;
+
+    BackupCalls(
+            DataDirectory directory,
+            StoreState state,
+            StoreSnapshots snapshots,
+            DiskSpace disk,
+            ReadPath reads,
+            InstantSource clock,
+            LongSupplier nanoClock) {
+        this.directory = directory;
+        this.state = state;
+        this.snapshots = snapshots;
+        this.disk = disk;
+        this.reads = reads;
+        this.clock = clock;
+        this.downloads = new BackupDownloads(directory.staging(), nanoClock);
+    }
+
+    /** Reclaims the disk space of backup downloads whose client has stopped reading. Call it periodically. */
+    public void closeStalledDownloads() {
+        downloads.closeOverdue();
+    }
+
+    /**
+     * Creates a temporary backup as {@link #write(Path, Set)} does and opens it for download. Closing the channel frees
+     * its disk space.
+     */
+    public FileChannel open(Set<String> without) throws IOException {
+        return downloads.open(file -> write(file, without));
+    }
+
+    /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
+    public FileChannel openForEtcd() throws IOException {
+        return downloads.open(file -> write(file, copy -> {
+            var unused = state.copyTo(copy);
+            EtcdSnapshot.write(copy, file, throttle());
+            return file;
+        }));
+    }
+
+    /**
+     * Writes a backup to {@code file}.
+     *
+     * @param without the names of the SQL databases to exclude
+     */
+    public Backup write(Path file, Set<String> without) throws IOException {
+        return write(file, copy -> {
+            StorePosition position = snapshots.copyTo(copy, without).position();
+            Throttle throttle = throttle();
+            return BackupFiles.write(
+                    copy,
+                    file,
+                    describe(position, StoreFile.hash(copy, throttle).hash()),
+                    throttle);
+        });
+    }
+
+    /**
+     * Writes a backup in one file format: copies the member's data to the temporary path {@code copy}, then converts
+     * that copy into the backup file.
+     */
+    @FunctionalInterface
+    private interface Format<T> {
+        T write(Path copy) throws IOException;
+    }
+
+    private <T> T write(Path file, Format<T> format) throws IOException {
+        if (!inProgress.tryLock()) {
+            throw new DatastoreException(Kind.OVERLOADED, "another backup is in progress; retry after it has finished");
+        }
+        Path copy = directory.staging().resolve("backup-copy");
+        try {
+            BackupFiles.requireNew(file);
+            requireData();
+            requireSpace(file);
+            catchUp();
+            Files.deleteIfExists(copy);
+            return format.write(copy);
+        } finally {
+            Files.deleteIfExists(copy);
+            inProgress.unlock();
+        }
+    }
+
+    /** Rejects the backup on a joining member, whose store is empty until it has received the cluster's data. */
+    private void requireData() {
+        if (directory.identity().initialMembers().isEmpty() && state.position().appliedIndex() == 0) {
+            throw new DatastoreException(
+                    Kind.OVERLOADED,
+                    "cannot create a backup: this member is joining and has not received the cluster's data yet");
+        }
+    }
+
+    /**
+     * Waits until all writes acknowledged so far are applied. If no quorum is reachable, the backup proceeds with the
+     * local data, because this may be the last surviving member.
+     */
+    private void catchUp() {
+        try {
+            var unused = reads.check().join();
+        } catch (CompletionException e) {
+            log.warn(
+                    "the backup may lack the newest writes because the linearizable read failed: {}",
+                    ExceptionMapper.of(e).getMessage());
+        }
+    }
+
+    /** Rejects the backup if it would leave too little disk space for clients' writes. */
+    private void requireSpace(Path file) throws IOException {
+        DatabaseSize size = state.size();
+        Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        boolean sameFileSystem = Files.getFileStore(target).equals(Files.getFileStore(directory.staging()));
+        long databases = snapshots.databaseBytes();
+        long bytes = size.totalBytes() + databases + (sameFileSystem ? size.inUseBytes() + databases : 0);
+        if (!disk.hasTemporarySpace(bytes)) {
+            throw new InsufficientSpaceException("not enough disk space for a backup: it temporarily needs " + bytes
+                    + " bytes and " + disk.status().freeBytes() + " are free, which would leave too little for writes");
+        }
+    }
+
+    /** Returns a throttle for background work that competes with this member's writes. */
+    Throttle throttle() {
+        return Throttle.whileWriting(() -> state.position().appliedIndex());
+    }
+
+    /**
+     * Returns the metadata for a backup of this member.
+     *
+     * @param position the cluster id, revision and compact revision of the copied data
+     * @param hash the hash of the copied data
+     */
+    Backup describe(StorePosition position, int hash) {
+        MemberIdentity identity = directory.identity();
+        String version = BackupCalls.class.getPackage().getImplementationVersion();
+        return new Backup(
+                position.clusterId(),
+                identity.clusterToken(),
+                identity.name(),
+                position.revision(),
+                position.compactRevision(),
+                hash,
+                version == null ? "development" : version,
+                clock.instant().truncatedTo(ChronoUnit.SECONDS));
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorlite.internal.backup.online;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks backups that are being downloaded, possibly slowly. The files are unlinked, so closing a channel frees its
+ * space. Thread-safe.
+ */
+public final class BackupDownloads {
+    /** The limit on concurrent downloads, each of which occupies disk space until it finishes. */
+    private static final int CONCURRENT_DOWNLOADS_MAX = 2;
+
+    /**
+     * The minimum download rate. A download is aborted after {@link #GRACE_SECONDS} plus the time that its file takes
+     * at this rate, because a slower client could hold the disk space for days.
+     */
+    static final long BYTES_PER_SECOND_MIN = 256 << 10;
+
+    static final long GRACE_SECONDS = 600;
+
+    private static final Logger log = LoggerFactory.getLogger(BackupDownloads.class);
+
+    private final Path staging;
+    private final LongSupplier nanoClock;
+    // guarded by this; the code that streams a file to its client closes the channel
+    private final List<Download> downloads = new ArrayList<>();
+    private int beingCreated; // guarded by this
+
+    private record Download(FileChannel file, long endNanos) {}
+
+    /**
+     * @param staging a directory on the member's disk, which is cleaned at startup
+     */
+    public BackupDownloads(Path staging, LongSupplier nanoClock) {
+        this.staging = staging;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Writes a backup to a new file. */
+    @FunctionalInterface
+    public interface Content {
+        void write(Path file) throws IOException;
+    }
+
+    public FileChannel open(Content content) throws IOException {
+        begin();
+        Path file = staging.resolve("backup-" + UUID.randomUUID());
+        Download download = null;
+        try {
+            content.write(file);
+            long seconds = GRACE_SECONDS + Files.size(file) / BYTES_PER_SECOND_MIN;
+            download = new Download(
+                    FileChannel.open(file, StandardOpenOption.READ),
+                    nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(seconds));
+            return download.file();
+        } finally {
+            end(download);
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Closes the files of downloads that have exceeded their deadline. */
+    public void closeOverdue() {
+        for (Download late : overdue()) {
+            log.warn("aborting a backup download that is slower than {} bytes per second", BYTES_PER_SECOND_MIN);
+            try {
+                late.file().close();
+            } catch (IOException e) {
+                log.warn("cannot close the file of an aborted backup download", e);
+            }
+        }
+    }
+
+    private synchronized List<Download> overdue() {
+        forgetClosed();
+        long now = nanoClock.getAsLong();
+        return downloads.stream().filter(file -> now - file.endNanos() > 0).toList();
+    }
+
+    private synchronized void begin() {
+        forgetClosed();
+        if (downloads.size() + beingCreated >= CONCURRENT_DOWNLOADS_MAX) {
+            throw new DatastoreException(
+                    Kind.OVERLOADED,
+                    "the limit of " + CONCURRENT_DOWNLOADS_MAX
+                            + " concurrent downloads is reached; retry after one has finished");
+        }
+        beingCreated++;
+    }
+
+    private synchronized void end(@Nullable Download download) {
+        beingCreated--;
+        if (download != null) {
+            downloads.add(download);
+        }
+    }
+
+    private void forgetClosed() {
+        downloads.removeIf(download -> !download.file().isOpen());
+    }
+}

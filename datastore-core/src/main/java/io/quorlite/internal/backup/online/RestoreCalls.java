@@ -1,0 +1,294 @@
+package io.quorlite.internal.backup.online;
+
+import io.quorlite.backup.BackupFacts;
+import io.quorlite.backup.BackupFile;
+import io.quorlite.backup.RestoreOptions;
+import io.quorlite.backup.RestorePlan;
+import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.backup.BackupChunkReader;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.backup.RestoreRevision;
+import io.quorlite.internal.command.RestoreStep;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.kv.read.ReadPath;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.membership.RestorePreflight;
+import io.quorlite.internal.statemachine.Staging;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a running cluster from a backup (an online restore). It replicates the backup through the Raft log in
+ * chunks, which each member stores temporarily, and then has all members load it at the same log index. Methods block.
+ * Thread-safe; one restore runs at a time.
+ */
+public final class RestoreCalls {
+    /**
+     * The size of the chunks in which a backup is replicated. Each chunk is one log entry, so other writes can proceed
+     * between chunks.
+     */
+    static final int CHUNK_BYTES = 768 << 10;
+
+    /** How long members have to confirm that they can load the backup. */
+    static final Duration PREFLIGHT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final long PAUSE_MILLIS = 20;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
+
+    private final Path staging;
+    private final Replication replication;
+    private final Proposer proposer;
+    private final RestoreProposals steps;
+    private final StoreState state;
+    private final ReadPath reads;
+    private final RestorePreflight preflight;
+    private final ClusterVersion version;
+    private final LongFunction<@Nullable DatastoreException> spaceCheck;
+    private final ReentrantLock inProgress = new ReentrantLock();
+
+    /**
+     * Creates the online restore API.
+     *
+     * @param staging the directory for temporary files
+     * @param spaceCheck returns the error if disk space is too low to add the given number of bytes, or else null
+     */
+    RestoreCalls(
+            Path staging,
+            Replication replication,
+            Proposer proposer,
+            StoreState state,
+            ReadPath reads,
+            RestorePreflight preflight,
+            ClusterVersion version,
+            LongFunction<@Nullable DatastoreException> spaceCheck) {
+        this.staging = staging;
+        this.replication = replication;
+        this.proposer = proposer;
+        this.steps = new RestoreProposals(proposer::propose, System::nanoTime);
+        this.state = state;
+        this.reads = reads;
+        this.preflight = preflight;
+        this.version = version;
+        this.spaceCheck = spaceCheck;
+    }
+
+    /**
+     * Replaces the data of all members with the backup {@code file}, and returns the cluster's new revision. See
+     * {@link Datastore#restoreCluster}.
+     */
+    public long restore(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
+        if (!inProgress.tryLock()) {
+            throw new DatastoreException(Kind.OVERLOADED, "another restore is in progress on this member");
+        }
+        Path converted = staging.resolve("restore-from-etcd");
+        try {
+            if (!EtcdSnapshot.isEtcdSnapshot(file)) {
+                return restoreBackup(file, options, sent);
+            }
+            // Check the members' disk space now: converting the etcd snapshot needs about its size on the local disk,
+            // and the regular check runs only after that.
+            require(plan(new BackupFacts(0, 1, Files.size(file), StoreFile.SCHEMA), 0), options);
+            Files.deleteIfExists(converted);
+            var unused = EtcdSnapshot.toBackup(file, converted);
+            return restoreBackup(converted, options, sent);
+        } finally {
+            Files.deleteIfExists(converted);
+            inProgress.unlock();
+        }
+    }
+
+    private boolean isAtLeastVersion02() {
+        try {
+            return version.reaches(0, 2).join();
+        } catch (CompletionException e) {
+            throw ExceptionMapper.of(e);
+        }
+    }
+
+    private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
+        BackupFile.Verified verified = BackupFiles.verify(file);
+        String sha256 = verified.sha256();
+        BackupFacts backup = BackupFiles.facts(file);
+        require(plan(backup, options.bumpRevision()), options);
+        if (!verified.backup().databases().isEmpty() && !isAtLeastVersion02()) {
+            throw new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    "the backup contains SQL databases, which cluster version " + version.current()
+                            + " does not support; finalize the upgrade first. Nothing was changed");
+        }
+        long id = ThreadLocalRandom.current().nextLong();
+        boolean loading = false;
+        try {
+            Staging staged =
+                    send(id, new BackupChunkReader(file, backup.bytes(), sha256, CHUNK_BYTES), backup.bytes(), sent);
+            long revision = firstRevision(backup, reads.check().join(), options.bumpRevision());
+            loading = true;
+            boolean accepted = steps.load(new RestoreStep.Load(id, staged.hash(), revision));
+            require(accepted || state.revision() >= revision); // an attempt with a lost response may have been applied
+            return revision;
+        } catch (CompletionException e) {
+            throw ExceptionMapper.of(e);
+        } finally {
+            if (!loading) {
+                // if this proposal is lost, the leader discards the partial upload after a timeout
+                var unused = proposer.propose(new RestoreStep.Drop(id));
+            }
+        }
+    }
+
+    /**
+     * Asks all members whether they can load the backup, and returns what a restore would do, without changing any
+     * data. See {@link Datastore#planRestore}.
+     */
+    public RestorePlan plan(BackupFacts backup, long bump) {
+        List<String> unreachable = new ArrayList<>();
+        List<String> obstacles = new ArrayList<>();
+        try {
+            long current = reads.check().join();
+            Map<Long, String> responses = runPreflight(new RestorePreflight.Request(
+                    ThreadLocalRandom.current().nextLong(), backup.bytes(), backup.schema(), backup.indexBytes()));
+            for (Member member : replication.members()) {
+                String response = responses.get(member.id());
+                if (response == null) {
+                    unreachable.add(member.name());
+                } else if (!response.isEmpty()) {
+                    obstacles.add(member.name() + " " + response);
+                }
+            }
+            return new RestorePlan(
+                    firstRevision(backup, current, bump),
+                    current,
+                    state.tryCount(KeyRange.all()),
+                    backup.clusterId() == 0
+                            || backup.clusterId() == state.position().clusterId(),
+                    unreachable,
+                    obstacles,
+                    StoreContents.of(state.records().list("")));
+        } catch (CompletionException e) {
+            throw ExceptionMapper.of(e);
+        }
+    }
+
+    private static long firstRevision(BackupFacts backup, long current, long bump) {
+        return new RestoreRevision(Instant.now(), bump)
+                .ofRunningCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), current);
+    }
+
+    private void require(RestorePlan plan, RestoreOptions options) {
+        if (!plan.obstacles().isEmpty()) {
+            throw new DatastoreException(Kind.NO_SPACE, String.join("; ", plan.obstacles()) + "; nothing was changed");
+        }
+        if (!plan.sameCluster() && !options.otherCluster()) {
+            throw new DatastoreException(Kind.MEMBERSHIP, "the backup is from another cluster; nothing was changed");
+        }
+        if (!plan.silent().isEmpty() && !isAtLeastVersion02()) {
+            throw new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    "no response from " + String.join(", ", plan.silent()) + ", which may still run version "
+                            + version.current()
+                            + " and would be stopped by a restore; upgrade and start all members first. Nothing was changed");
+        }
+        if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
+            throw new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    "no response from " + String.join(", ", plan.silent())
+                            + ", which may be down or run a version that does not support restores; nothing was changed");
+        }
+        if (!options.beforeFinalize() && !isAtLeastVersion02()) {
+            throw new DatastoreException(
+                    Kind.MEMBERSHIP,
+                    "a restore would prevent a downgrade to version " + version.current()
+                            + "; finalize the upgrade first. Nothing was changed");
+        }
+    }
+
+    private Map<Long, String> runPreflight(RestorePreflight.Request request) {
+        boolean superseded = false;
+        try {
+            preflight.call(request).join();
+            long end = System.nanoTime() + PREFLIGHT_TIMEOUT.toNanos();
+            while (true) {
+                Map<Long, String> responses = preflight.responses(request);
+                superseded =
+                        !preflight.isCurrent(request); // check after reading: a newer request may have cleared them
+                if (superseded) {
+                    throw new DatastoreException(
+                            Kind.OVERLOADED,
+                            "another member is running the preflight check for a restore; retry later");
+                }
+                if (responses.size() == replication.members().size() || System.nanoTime() - end >= 0) {
+                    return responses;
+                }
+                RestoreProposals.pause(PAUSE_MILLIS);
+            }
+        } finally {
+            if (!superseded) {
+                var unused = preflight.end();
+            }
+        }
+    }
+
+    private Staging send(long id, BackupChunkReader chunks, long bytes, LongConsumer sent) throws IOException {
+        try (chunks) {
+            require(steps.propose(new RestoreStep.Begin(id, bytes)));
+            Staging staged = Staging.of(id, bytes);
+            while (chunks.hasNext()) {
+                long begunNanos = System.nanoTime();
+                requireSpace();
+                Bytes chunk = chunks.next();
+                RestoreStep step = new RestoreStep.Chunk(id, staged.staged(), chunk);
+                staged = staged.with(chunk);
+                // an attempt with a lost response may have been applied
+                require(steps.propose(step) || staged.equals(state.staging()));
+                sent.accept(staged.staged());
+                // Pause for as long as the chunk took, to leave capacity for other writes.
+                long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+                RestoreProposals.pause(Math.min(took, PAUSE_MILLIS_MAX));
+            }
+            return staged;
+        }
+    }
+
+    /**
+     * Throws if the disk has no space for the next chunk of the backup. Clients may have used up the space since the
+     * members confirmed it at the start of the restore.
+     */
+    private void requireSpace() {
+        DatastoreException error = spaceCheck.apply(CHUNK_BYTES);
+        if (error != null) {
+            throw error;
+        }
+    }
+
+    private static void require(boolean accepted) {
+        if (!accepted) {
+            throw new DatastoreException(
+                    Kind.OVERLOADED,
+                    "this restore was aborted because another restore has started, possibly on another member");
+        }
+    }
+}

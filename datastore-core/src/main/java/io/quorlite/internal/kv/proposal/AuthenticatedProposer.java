@@ -1,0 +1,50 @@
+package io.quorlite.internal.kv.proposal;
+
+import io.quorlite.auth.AuthException;
+import io.quorlite.auth.AuthState;
+import io.quorlite.auth.Caller;
+import io.quorlite.internal.command.Command;
+import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.members.ClusterVersion;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Proposes clients' commands to the Raft log. A command is wrapped with the caller's identity if authentication is
+ * enabled, or if the caller is a named user and the cluster version is at least 0.2. Other commands stay unwrapped,
+ * because a member of release 0.1 stops when it reads a wrapped one. Thread-safe; does not block.
+ */
+public final class AuthenticatedProposer {
+    private final Proposer proposer;
+    private final Supplier<AuthState> auth;
+    private final ClusterVersion version;
+
+    /**
+     * @param auth supplies the users and roles as applied on this member
+     */
+    public AuthenticatedProposer(Proposer proposer, Supplier<AuthState> auth, ClusterVersion version) {
+        this.proposer = proposer;
+        this.auth = auth;
+        this.version = version;
+    }
+
+    public CompletableFuture<Outcome> propose(Caller caller, Command command) {
+        boolean needsIdentity = auth.get().isEnabled() || (caller instanceof Caller.User && version.isAtLeast(0, 2));
+        if (needsIdentity && caller instanceof Caller.Nobody) {
+            return CompletableFuture.failedFuture(new AuthException(
+                    AuthException.Kind.USER_NAME_EMPTY,
+                    "authentication is enabled, and the caller is not authenticated"));
+        }
+        if (needsIdentity) {
+            return proposer.proposeForClient(new Command.Authenticated(caller, command));
+        }
+        CompletableFuture<Outcome> proposed = proposer.proposeForClient(command);
+        return caller instanceof Caller.Nobody
+                ? proposed
+                : proposed.thenCompose(outcome -> outcome instanceof Outcome.Denied
+                        // Authentication was enabled by a log entry that this member had not applied yet. The denied
+                        // command had no effect, so retry it with the caller's identity.
+                        ? proposer.proposeForClient(new Command.Authenticated(caller, command))
+                        : CompletableFuture.completedFuture(outcome));
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorlite.internal.kv.proposal;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.kv.read.AppliedBarriers;
+import io.quorlite.internal.kv.read.AppliedIndex;
+import io.quorlite.internal.kv.read.LeaderRetries;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationStatus;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * The components through which a member uses the Raft log: proposals, linearizable reads and the applied index.
+ *
+ * @param retries retries read-only calls that need the leader
+ * @param recent the cached Raft status, at most 100 ms old; querying it for every request would be too expensive
+ */
+public record LogParts(
+        Replication replication,
+        AppliedIndex applied,
+        LeaderRetries retries,
+        AppliedBarriers barriers,
+        Proposer proposer,
+        Recent recent) {
+    /** A mutable holder of the cached Raft status. */
+    static final class Recent {
+        volatile ReplicationStatus status;
+
+        Recent(ReplicationStatus status) {
+            this.status = status;
+        }
+    }
+
+    /**
+     * Creates the components on top of {@code replication}.
+     *
+     * @param position supplies the database's applied index and term
+     * @param origin a random id of this process run, which identifies its proposals in the log
+     */
+    public static LogParts over(
+            Replication replication, StorePosition position, long origin, long timeoutNanos, LongSupplier nanoClock) {
+        AppliedIndex applied = new AppliedIndex(position.appliedIndex(), position.appliedTerm());
+        LeaderRetries retries = new LeaderRetries(timeoutNanos, nanoClock);
+        return new LogParts(
+                replication,
+                applied,
+                retries,
+                new AppliedBarriers(replication, applied, retries),
+                new Proposer(replication, origin, timeoutNanos, nanoClock),
+                new Recent(replication.status()));
+    }
+
+    public ReplicationStatus status() {
+        return recent.status;
+    }
+
+    public void tick() {
+        recent.status = replication.status();
+        if (status().leaderId() != 0) {
+            proposer.leaderKnown();
+        }
+        proposer.expire();
+        retries.tick();
+    }
+
+    /** Compacts the Raft log, retrying while another compaction is in progress. */
+    public CompletableFuture<Void> compact() {
+        return retries.call(replication::compactLog, Set.of(DatastoreException.Kind.OVERLOADED));
+    }
+
+    public void stop(DatastoreException reason) {
+        proposer.stop(reason);
+        retries.stop(reason);
+        applied.stop(reason);
+    }
+}

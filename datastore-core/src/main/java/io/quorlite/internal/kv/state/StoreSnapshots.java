@@ -1,0 +1,215 @@
+package io.quorlite.internal.kv.state;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.internal.sql.storage.SqlFile;
+import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.internal.storage.bundle.BundleWriter;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.system.DatabaseBackup;
+import io.quorlite.replication.Replication.Installation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Creates and installs snapshots of all of a member's data. A snapshot is one file: the key-value database, followed by
+ * the SQL databases that it lists, if any. Each SQL database is at the same log index as the key-value database, or a
+ * later one. Thread-safe.
+ */
+public final class StoreSnapshots {
+    /**
+     * The limit on attempts to take a snapshot. An attempt fails if an SQL database is created or dropped during it.
+     */
+    private static final int ATTEMPTS_MAX = 10;
+
+    private static final long PAUSE_MILLIS = 50;
+
+    private final StoreState state;
+    private final SqlDatabases databases;
+    private final BooleanSupplier replaceable;
+
+    /**
+     * Creates the component that takes and installs snapshots.
+     *
+     * @param replaceable whether other members exist that can replace a corrupt database
+     */
+    public StoreSnapshots(StoreState state, SqlDatabases databases, BooleanSupplier replaceable) {
+        this.state = state;
+        this.databases = databases;
+        this.replaceable = replaceable;
+    }
+
+    /** Returns the approximate total size of the SQL databases in a snapshot, in bytes. */
+    public long databaseBytes() {
+        return databases.bytes();
+    }
+
+    /**
+     * Writes a snapshot of all data.
+     *
+     * @param target the file to create; it must not exist, and is deleted on failure
+     */
+    public CopiedDatabase copyTo(Path target) throws IOException {
+        return copyTo(target, Set.of());
+    }
+
+    /**
+     * Writes a snapshot that omits some SQL databases, for a backup.
+     *
+     * @param without the names of the databases to omit; the snapshot's key-value database still lists them
+     * @throws DatastoreException if one of the named databases does not exist
+     */
+    public CopiedDatabase copyTo(Path target, Set<String> without) throws IOException {
+        for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+            CopiedDatabase copy = state.copyTo(target);
+            boolean complete = false;
+            try {
+                SortedMap<Long, String> names = DatabaseBackup.names(state.records(target));
+                requireKnown(without, names.values());
+                names.values().removeAll(without);
+                if (names.isEmpty()) {
+                    complete = true;
+                    return copy;
+                }
+                complete = addDatabases(target, names, copy.position().appliedIndex());
+            } finally {
+                if (!complete) {
+                    Files.deleteIfExists(target);
+                }
+            }
+            if (complete) {
+                return new CopiedDatabase(copy.position(), Files.size(target));
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+        }
+        throw new IOException("cannot take a snapshot: SQL databases were created or dropped during each of "
+                + ATTEMPTS_MAX + " attempts");
+    }
+
+    private static void requireKnown(Set<String> wanted, Collection<String> names) {
+        for (String name : wanted) {
+            if (!names.contains(name)) {
+                throw new DatastoreException(Kind.KEY_NOT_FOUND, "there is no SQL database \"" + name + "\"");
+            }
+        }
+    }
+
+    /**
+     * Appends the SQL databases to the snapshot. Returns false if one is missing, because it was just dropped or is
+     * being created.
+     */
+    private boolean addDatabases(Path copy, SortedMap<Long, String> names, long index) throws IOException {
+        Path part = DatabaseFiles.sibling(copy, ".sql");
+        Throttle throttle = Throttle.whileWriting(() -> state.position().appliedIndex());
+        try (BundleWriter writer = new BundleWriter(copy)) {
+            for (Map.Entry<Long, String> each : names.entrySet()) {
+                Files.deleteIfExists(part);
+                if (!copyDatabase(each.getKey(), each.getValue(), index, part)) {
+                    return false;
+                }
+                verify(part, each.getKey(), each.getValue(), throttle);
+                try (InputStream content = Files.newInputStream(part)) {
+                    writer.add(Long.toHexString(each.getKey()), content, throttle::step);
+                }
+            }
+            writer.finish();
+            return true;
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /**
+     * Verifies the copy of an SQL database that is about to be added to a snapshot. Reports corruption as an
+     * {@link IOException}, because callers treat a {@link CorruptDatabaseException} as corruption of the key-value
+     * database.
+     */
+    private void verify(Path part, long id, String name, Throttle throttle) throws IOException {
+        try {
+            var unusedCommitGroups = SqlFile.verify(part, throttle);
+        } catch (CorruptDatabaseException e) {
+            SqlDatabase database = databases.get(id);
+            if (database != null && replaceable.getAsBoolean()) {
+                database.markCorrupt(e);
+            }
+            throw new IOException("the SQL database " + name + " is corrupt on this member: " + e.getMessage(), e);
+        }
+    }
+
+    private boolean copyDatabase(long id, String name, long index, Path target) throws IOException {
+        SqlDatabase database = databases.get(id);
+        if (database == null) {
+            return false;
+        }
+        try {
+            database.awaitApplied(index);
+            database.copyTo(target);
+            return true;
+        } catch (SqlFailure | StorageException e) {
+            if (databases.get(id) != database) {
+                return false;
+            }
+            String advice = !database.needsSnapshot()
+                    ? ""
+                    : "; if no other member has it, exclude it from the backup (backup create --without " + name
+                            + "), drop it, or restore a backup";
+            throw new IOException(
+                    "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + advice, e);
+        }
+    }
+
+    /**
+     * Installs a snapshot: first the SQL databases, then the key-value database through {@code keys}. A crash in
+     * between is harmless, because SQL databases may be ahead and skip entries that they already have.
+     *
+     * @throws IOException if the snapshot is truncated or corrupt; nothing has been replaced in that case
+     */
+    public void install(Path copy, Installation keys) throws IOException {
+        databases.replace(unpack(copy));
+        keys.install(copy);
+    }
+
+    private Map<Long, Path> unpack(Path copy) throws IOException {
+        Bundle bundle = state.sqlBundleOf(copy);
+        Map<Long, Path> parts = new TreeMap<>();
+        for (String id : bundle.names()) {
+            long number = Long.parseUnsignedLong(id, 16);
+            parts.put(number, databases.stagingPath(number));
+        }
+        if (parts.isEmpty()) {
+            return parts;
+        }
+        boolean verified = false;
+        try {
+            bundle.unpack(copy, id -> parts.get(Long.parseUnsignedLong(id, 16)), () -> {});
+            for (Path part : parts.values()) {
+                var unusedCommitGroups = SqlFile.verify(part, Throttle.none());
+            }
+            verified = true;
+            return parts;
+        } finally {
+            if (!verified) {
+                for (Path part : parts.values()) {
+                    Files.deleteIfExists(part);
+                }
+            }
+        }
+    }
+}

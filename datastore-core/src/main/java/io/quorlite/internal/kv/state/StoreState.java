@@ -1,0 +1,530 @@
+package io.quorlite.internal.kv.state;
+
+import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kvstore.Store;
+import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.index.IndexSize;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.lease.LeaseTable;
+import io.quorlite.internal.statemachine.KvStateMachine;
+import io.quorlite.internal.statemachine.Staging;
+import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.internal.storage.directory.DivergedMarker;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.system.SystemTable;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the key-value database and its state machine, which are both replaced when a snapshot is installed. There are
+ * two locks:
+ *
+ * <ul>
+ *   <li>{@code writing} ensures a single writer: the apply thread for a batch of log entries, or the maintenance thread
+ *       for a step of compaction or defragmentation.
+ *   <li>{@code swapping} is held shared to use the database, and exclusively to replace or close it. Readers wait
+ *       meanwhile and then see the new database. It is acquired after {@code writing}.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+public final class StoreState implements AutoCloseable {
+    /** A database and the state machine built from it, which are always replaced together. */
+    private record Opened(Store store, KvStateMachine machine) {}
+
+    /**
+     * A write to the key-value database, run under the write lock. It must commit any transaction that it begins;
+     * otherwise the member stops.
+     */
+    public interface Batch {
+        void write(Store store, KvStateMachine machine);
+    }
+
+    private final Store.Factory stores;
+    private final Path file;
+    private final long clusterId;
+    private final int readConnections;
+    private final Consumer<Throwable> fatal;
+    private final DivergedMarker divergedMarker;
+    private final PlaceholderDatabase placeholder;
+    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantReadWriteLock swapping = new ReentrantReadWriteLock();
+    private volatile Opened opened;
+    private volatile boolean closed; // permanent; written under swapping
+    private volatile boolean failed;
+    private volatile @Nullable DatastoreException outOfService;
+    private volatile boolean corrupt;
+    private boolean betweenDatabases; // old database closed, new one not yet open; guarded by both locks
+    private @Nullable CorruptDatabaseException corruptionAtStart;
+    private volatile @Nullable StorePosition lastKnown; // position of a database that was corrupt at startup
+
+    /**
+     * Opens the database, creating it if it does not exist.
+     *
+     * @param file the database file
+     * @param fatal receives failures on the database's background threads
+     */
+    public StoreState(Store.Factory stores, Path file, long clusterId, int readConnections, Consumer<Throwable> fatal)
+            throws IOException {
+        this(stores, file, clusterId, readConnections, fatal, false);
+    }
+
+    /**
+     * Opens the key-value database, creating it if it does not exist.
+     *
+     * @param replaceable whether other members may have the data. If so, a corrupt database causes no exception: an
+     *     empty database is opened in its place, every use fails until a snapshot is installed, and {@link #position}
+     *     reports the corrupt database's applied index
+     */
+    public StoreState(
+            Store.Factory stores,
+            Path file,
+            long clusterId,
+            int readConnections,
+            Consumer<Throwable> fatal,
+            boolean replaceable)
+            throws IOException {
+        this.stores = stores;
+        this.file = file;
+        this.clusterId = clusterId;
+        this.readConnections = readConnections;
+        this.fatal = fatal;
+        this.divergedMarker = DivergedMarker.of(file, clusterId);
+        this.placeholder = new PlaceholderDatabase(file);
+        placeholder.delete();
+        this.opened = replaceable ? openReplaceable() : openStore(file);
+    }
+
+    private Opened openReplaceable() throws IOException {
+        try {
+            if (divergedMarker.isSet()) {
+                throw DivergedMarker.exception();
+            }
+            return openStore(file);
+        } catch (CorruptDatabaseException corruption) {
+            StorePosition position = placeholder.realPosition(stores, divergedMarker.isSet(), corruption);
+            if (position == null || position.clusterId() != clusterId) {
+                throw corruption;
+            }
+            corruptionAtStart = corruption;
+            lastKnown = position;
+            takeOutOfService(ExceptionMapper.outOfService());
+            return openStore(placeholder.file());
+        }
+    }
+
+    /** Returns the corruption found when the database was opened, or null if there was none. */
+    public @Nullable CorruptDatabaseException corruptionAtStart() {
+        return corruptionAtStart;
+    }
+
+    /** Returns the marker file that records that the database has diverged. */
+    public DivergedMarker divergedMarker() {
+        return divergedMarker;
+    }
+
+    /**
+     * Calls {@code use} with the current database. Calls can run concurrently, and wait while the database is being
+     * replaced.
+     */
+    public <T> T use(Function<Store, T> use) {
+        requireService();
+        swapping.readLock().lock();
+        try {
+            requireOpen();
+            return use.apply(opened.store);
+        } finally {
+            swapping.readLock().unlock();
+        }
+    }
+
+    /**
+     * Calls {@code use} with the current database if that needs no waiting. Returns null if the database is being
+     * replaced, or if {@code use} returns null.
+     */
+    public <T> @Nullable T tryUse(Function<Store, @Nullable T> use) {
+        if (!swapping.readLock().tryLock()) {
+            return null;
+        }
+        try {
+            requireOpen();
+            return use.apply(opened.store);
+        } finally {
+            swapping.readLock().unlock();
+        }
+    }
+
+    /**
+     * Returns the number of live keys in {@code range} without waiting, or 0 if the database is currently unavailable.
+     */
+    public long tryCount(KeyRange range) {
+        if (!swapping.readLock().tryLock()) {
+            return 0;
+        }
+        try {
+            return closed || failed || betweenDatabases || outOfService != null ? 0 : opened.store.count(range);
+        } finally {
+            swapping.readLock().unlock();
+        }
+    }
+
+    /** Verifies the whole database; see {@link Store#checkIntegrity}. */
+    public void checkIntegrity() {
+        var unused = use(store -> {
+            store.checkIntegrity();
+            return true;
+        });
+    }
+
+    /** Returns the estimated heap bytes of the key index and the lease table. */
+    public long indexBytes() {
+        Opened now = opened;
+        LeaseTable leases = now.machine.leases();
+        return now.store.indexBytes() + IndexSize.ofLeases(leases.size(), leases.attachedKeys());
+    }
+
+    /**
+     * Runs a write under the write lock. If the write throws, its database transaction stays open and no further write
+     * is possible.
+     */
+    public void write(Batch batch) {
+        requireService();
+        writing.lock();
+        try {
+            requireOpen();
+            batch.write(opened.store, opened.machine);
+            opened.machine.records().publish();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** Waits until all writes committed before the call are visible to readers. */
+    public void awaitVisible() {
+        writing.lock();
+        writing.unlock();
+    }
+
+    /** Replaces the database with the snapshot {@code copy}, discarding the old one. */
+    public void install(Path copy) throws IOException {
+        replace(old -> {
+            old.abandon();
+            stores.install(copy, file);
+        });
+    }
+
+    /**
+     * Replaces the data with the backup that an online restore has uploaded. It closes and reopens the database,
+     * because opening loads a pending backup.
+     */
+    public void load() throws IOException {
+        replace(Store::close);
+    }
+
+    private interface Ending {
+        void end(Store old) throws IOException;
+    }
+
+    private void replace(Ending ending) throws IOException {
+        writing.lock();
+        swapping.writeLock().lock();
+        try {
+            requireOpen();
+            betweenDatabases = true; // stays true if opening the new database fails
+            ending.end(opened.store);
+            opened = openStore(file);
+            betweenDatabases = false;
+        } finally {
+            swapping.writeLock().unlock();
+            writing.unlock();
+        }
+    }
+
+    /**
+     * Takes the corrupt database out of service, so that every use fails with {@code reason}. Its file is kept, and
+     * {@link #position} and {@link #size} keep working until it is replaced.
+     */
+    public void takeOutOfService(DatastoreException reason) {
+        corrupt = true;
+        outOfService = reason;
+    }
+
+    /** Returns the reason why the database is out of service, or null if it is in service. */
+    public @Nullable DatastoreException outOfService() {
+        return outOfService;
+    }
+
+    /** Returns whether the database is corrupt and has not been replaced yet. */
+    public boolean isCorrupt() {
+        return corrupt;
+    }
+
+    /**
+     * Replaces the corrupt database with the snapshot {@code copy}; keeps the old file if the snapshot fails
+     * verification. The new database is used after {@link #returnToService}.
+     *
+     * @param minimumIndex the minimum applied index of the snapshot, because the log may be compacted up to there
+     */
+    public void replaceCorrupt(Path copy, long minimumIndex) throws IOException {
+        StorePosition position = stores.position(copy);
+        if (position != null && position.appliedIndex() < minimumIndex) {
+            throw new IOException("the snapshot is too old: it ends at log index " + position.appliedIndex()
+                    + " but must include index " + minimumIndex);
+        }
+        writing.lock();
+        swapping.writeLock().lock();
+        try {
+            if (closed || failed) {
+                throw ExceptionMapper.stopped();
+            }
+            if (!betweenDatabases) {
+                opened.store.abandon();
+                betweenDatabases = true;
+            }
+            stores.install(copy, file);
+            opened = openStore(file);
+            betweenDatabases = false;
+            corrupt = false;
+            lastKnown = null;
+            divergedMarker.clear();
+            placeholder.delete();
+        } finally {
+            swapping.writeLock().unlock();
+            writing.unlock();
+        }
+    }
+
+    public void returnToService() {
+        outOfService = null;
+    }
+
+    /** Returns whether some applied and visible changes have not been written to the database file. */
+    boolean isUnsaved() {
+        return opened.store.isUnsaved();
+    }
+
+    /**
+     * Writes the applied changes to the database file; does nothing if the database is unavailable. A failure prevents
+     * all further writes, so this method reports it as fatal before it throws. Otherwise a caller that is taking a
+     * snapshot might just retry.
+     */
+    public void save() {
+        try {
+            saveApplied();
+        } catch (RuntimeException e) {
+            fatal.accept(e); // outside the lock, because the callback may close this state
+            throw e;
+        }
+    }
+
+    private void saveApplied() {
+        writing.lock();
+        try {
+            if (!closed && !failed && !betweenDatabases && outOfService == null) {
+                opened.store.save();
+            }
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** Makes the applied changes durable. Returns the durable index, or 0 if the database is corrupt. */
+    public long persist() throws IOException {
+        if (corrupt) {
+            return 0; // do not wait for the rebuild's locks
+        }
+        save();
+        swapping.readLock().lock();
+        try {
+            if (corrupt) {
+                return 0;
+            }
+            if (closed || failed || betweenDatabases) {
+                throw ExceptionMapper.stopped();
+            }
+            return opened.store.persist();
+        } finally {
+            swapping.readLock().unlock();
+        }
+    }
+
+    /** Sets whether the database keeps its WAL small to save disk space, or sizes it for speed. */
+    public void minimizeDiskUse(boolean minimize) {
+        write((store, machine) -> store.minimizeDiskUse(minimize));
+    }
+
+    /** Writes a snapshot of the key-value database that includes everything applied before the call. */
+    public CopiedDatabase copyTo(Path target) throws IOException {
+        requireService();
+        save();
+        swapping.readLock().lock();
+        try {
+            requireOpen();
+            return opened.store.copyTo(target);
+        } finally {
+            swapping.readLock().unlock();
+        }
+    }
+
+    /** Returns the table of contents of the SQL databases that are appended to the snapshot file {@code copy}. */
+    public Bundle sqlBundleOf(Path copy) throws IOException {
+        return stores.appendedDatabases(copy);
+    }
+
+    /** Returns the applied index of a snapshot's key-value database, or 0 if it cannot be read. */
+    public long appliedIndexOf(Path copy) throws IOException {
+        StorePosition position = stores.position(copy);
+        return position == null ? 0 : position.appliedIndex();
+    }
+
+    /** Returns the system records (replicated cluster metadata) stored in the snapshot file {@code copy}. */
+    List<SystemRecord> records(Path copy) throws IOException {
+        return stores.records(copy);
+    }
+
+    /** Returns the position (applied index and revisions) that is visible to readers. */
+    public StorePosition position() {
+        StorePosition known = lastKnown;
+        return known != null ? known : opened.store.position();
+    }
+
+    public long revision() {
+        return position().revision();
+    }
+
+    public DatabaseSize size() {
+        return opened.store.size();
+    }
+
+    /** Verifies a snapshot as its receiver would, throttled so as not to slow down other work. */
+    public void verify(Path copy) throws IOException {
+        stores.verify(copy, Throttle.whileWriting(() -> position().appliedIndex()));
+    }
+
+    /** Returns the users and roles. They are at least as recent as the key-value data that readers can see. */
+    public AuthState auth() {
+        return opened.machine.auth();
+    }
+
+    public LeaseTable leases() {
+        return opened.machine.leases();
+    }
+
+    public SystemTable records() {
+        return opened.machine.records();
+    }
+
+    /**
+     * Returns how many commit groups (SQL transactions that share one log entry) the log has committed for each SQL
+     * database, by database id. Only for the apply thread.
+     */
+    public SortedMap<Long, Long> sqlCommitGroups() {
+        return opened.machine.commitGroupCounts();
+    }
+
+    /** Returns the progress of the backup upload of an online restore, or null if no upload is in progress. */
+    public @Nullable Staging staging() {
+        return opened.machine.staging();
+    }
+
+    /** Marks the member as failed, so that nothing more is written to the database, not even by {@link #close}. */
+    public void fail() {
+        failed = true;
+    }
+
+    @Override
+    public void close() {
+        writing.lock();
+        swapping.writeLock().lock();
+        try {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            if (betweenDatabases) {
+                return;
+            }
+            if (failed || corrupt) {
+                opened.store.abandon();
+            } else {
+                opened.store.close();
+            }
+        } finally {
+            swapping.writeLock().unlock();
+            writing.unlock();
+        }
+    }
+
+    /** Throws if the database is unavailable. The caller must hold one of the locks. */
+    private void requireOpen() {
+        requireService();
+        if (betweenDatabases) {
+            throw ExceptionMapper.stopped();
+        }
+    }
+
+    /**
+     * Throws if the database is closed or out of service. Callers also check this before they lock, because replacing a
+     * corrupt database holds the locks for a long time.
+     */
+    private void requireService() {
+        if (closed || failed) {
+            throw ExceptionMapper.stopped();
+        }
+        DatastoreException reason = outOfService;
+        if (reason != null) {
+            throw reason;
+        }
+    }
+
+    private Opened openStore(Path database) throws IOException {
+        Store store = stores.open(database, readConnections, fatal);
+        try {
+            requireCluster(store);
+            return new Opened(store, machineOver(store));
+        } catch (IOException | RuntimeException e) {
+            store.abandon();
+            throw e;
+        }
+    }
+
+    private void requireCluster(Store store) throws IOException {
+        StorePosition position = store.position();
+        if (position.clusterId() == 0) {
+            store.begin();
+            store.clusterId(clusterId);
+            store.commit(position.appliedIndex(), position.appliedTerm(), position.stateHash());
+        } else if (position.clusterId() != clusterId) {
+            throw new IOException(
+                    "the database " + file + " belongs to cluster " + MemberIdentity.hex(position.clusterId())
+                            + ", but this member belongs to cluster " + MemberIdentity.hex(clusterId));
+        }
+    }
+
+    private static KvStateMachine machineOver(Store store) {
+        LeaseTable leases = new LeaseTable();
+        store.restoreLeases(leases::grant, (key, lease) -> leases.attach(lease, key));
+        return KvStateMachine.over(
+                store.keySpace(),
+                store,
+                store,
+                store,
+                leases,
+                SystemTable.of(store.takeRecords()),
+                store.position().stateHash());
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorlite.internal.kv.watch;
+
+import io.quorlite.auth.AuthException;
+import io.quorlite.auth.AuthState;
+import io.quorlite.auth.Caller;
+import io.quorlite.auth.Rights;
+import io.quorlite.internal.watch.WatchRights;
+import io.quorlite.mvcc.KeyRange;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watch permissions of the caller that opened a watch stream.
+ *
+ * @param auth supplies the users and roles as applied on this member
+ */
+public record CallerWatches(Caller caller, Supplier<AuthState> auth) implements WatchRights {
+    @Override
+    public @Nullable RuntimeException refusal(KeyRange keys) {
+        return refusal(rights -> rights.requireRead(keys));
+    }
+
+    /**
+     * Returns the error that closes the whole stream, or null if the caller is still authenticated. A client that
+     * connected before authentication was enabled, or whose password changed, can then authenticate and resume its
+     * watches.
+     */
+    @Override
+    public @Nullable RuntimeException end() {
+        return refusal(Rights::requireUser);
+    }
+
+    private @Nullable RuntimeException refusal(Consumer<Rights> authorize) {
+        try {
+            authorize.accept(auth.get().rights(caller));
+            return null;
+        } catch (AuthException denied) {
+            return denied;
+        }
+    }
+}

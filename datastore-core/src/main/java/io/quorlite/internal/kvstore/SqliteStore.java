@@ -1,0 +1,625 @@
+package io.quorlite.internal.kvstore;
+
+import io.quorlite.internal.kvstore.file.AppendedDatabases;
+import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.file.CopyVerifier;
+import io.quorlite.internal.kvstore.file.StagedBackup;
+import io.quorlite.internal.kvstore.file.StoreFile;
+import io.quorlite.internal.kvstore.index.KeyIndex;
+import io.quorlite.internal.kvstore.index.RowCache;
+import io.quorlite.internal.kvstore.table.HistoryHash;
+import io.quorlite.internal.kvstore.table.HistoryHasher;
+import io.quorlite.internal.kvstore.table.HistoryRowReader;
+import io.quorlite.internal.kvstore.table.KeyReads;
+import io.quorlite.internal.kvstore.table.MetaTable;
+import io.quorlite.internal.kvstore.table.PositionRow;
+import io.quorlite.internal.kvstore.table.RecordSum;
+import io.quorlite.internal.kvstore.table.Schema;
+import io.quorlite.internal.kvstore.table.SqliteKeySpace;
+import io.quorlite.internal.kvstore.table.SqliteLeases;
+import io.quorlite.internal.kvstore.table.SqliteRecords;
+import io.quorlite.internal.kvstore.table.SqliteStaging;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.kvstore.table.UnsavedRows;
+import io.quorlite.internal.kvstore.table.Writer;
+import io.quorlite.internal.lease.Lease;
+import io.quorlite.internal.mvcc.KeySpace;
+import io.quorlite.internal.mvcc.MvccException;
+import io.quorlite.internal.mvcc.Revision;
+import io.quorlite.internal.statemachine.Staging;
+import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.internal.storage.sqlite.Checkpointer;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.internal.storage.sqlite.DatabasePages;
+import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.ReadConnection;
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
+import io.quorlite.internal.storage.sqlite.StoppedDatabase;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable key-value store: values and metadata are in SQLite, the key index is on the heap.
+ *
+ * <p>Only the apply thread writes. A batch consists of {@link #begin}, changes through {@link #keySpace} and the lease
+ * and record methods, and {@link #commit}; {@link #save} and {@link #compactStep} run between batches. Any thread may
+ * call {@link #read}, {@link #history}, {@link #hash}, {@link #copyTo} and {@link #persist}. A batch becomes visible to
+ * readers atomically when it is committed.
+ *
+ * <p>If any method throws {@link StorageException} or its subtype {@link CorruptDatabaseException}, the node must stop.
+ * Call {@link #abandon} in that case, not {@link #close}.
+ */
+public final class SqliteStore implements Store {
+    /** The factory for stores in SQLite files. */
+    public static final Factory FACTORY = new Factory() {
+        @Override
+        public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
+            return SqliteStore.open(file, readConnections, fatal);
+        }
+
+        @Override
+        public void install(Path copy, Path file) throws IOException {
+            SqliteStore.install(copy, file);
+        }
+
+        @Override
+        public @Nullable StorePosition position(Path file) throws IOException {
+            return SqliteStore.position(file);
+        }
+
+        @Override
+        public Bundle appendedDatabases(Path copy) throws IOException {
+            return AppendedDatabases.in(copy, Files.size(copy));
+        }
+
+        @Override
+        public List<SystemRecord> records(Path copy) {
+            return StoreFile.records(copy);
+        }
+
+        @Override
+        public void verify(Path copy, Throttle throttle) throws IOException {
+            var unused = CopyVerifier.verify(copy, throttle);
+        }
+    };
+
+    private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
+
+    /**
+     * The bytes that every SQLite transaction writes regardless of its changes: the page of the {@code meta} table and
+     * the last page of the history table.
+     */
+    private static final long TRANSACTION_BYTES = 2L * DatabasePages.BYTES;
+
+    /**
+     * The size of the {@link RowCache}: 32 MiB, enough for a Kubernetes control plane's working set, but at most 1/16
+     * of the heap.
+     */
+    private static final long ROW_CACHE_BYTES =
+            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private final SqliteDatabase<HistoryRowReader> database;
+    private final KeyIndex index;
+    private final RowCache cache;
+    private final UnsavedRows unsaved = new UnsavedRows();
+    private final Writer writer;
+    private final SqliteKeySpace keySpace;
+    private final SqliteLeases leases;
+    private final SqliteRecords records;
+    private final SqliteStaging staging;
+    private final Compaction compaction;
+    private final PageDefragmenter defragmenter;
+    private final Checkpointer checkpointer;
+
+    // Read from the database at startup. restoreLeases and takeRecords return these once and then clear them.
+    private List<Lease> loadedLeases;
+    private SortedMap<Bytes, Long> loadedAttachments;
+    private List<SystemRecord> loadedRecords;
+
+    /**
+     * The revisions and rows that readers currently see. They may include changes that are not yet committed in SQLite
+     * or synced; after a crash, replaying the Raft log restores those.
+     */
+    private volatile Published published;
+
+    /**
+     * The index of the last Raft log entry whose changes are committed in SQLite. Never above the applied index that
+     * readers see in {@link #published}.
+     */
+    private volatile long savedIndex;
+
+    private long unsavedBatches; // apply thread only
+
+    private record Published(StorePosition position, UnsavedRows.View unsaved) {}
+
+    private SqliteStore(SqliteDatabase<HistoryRowReader> database, RowCache cache, Consumer<Throwable> fatal)
+            throws SQLException {
+        this.database = database;
+        this.cache = cache;
+        PositionRow meta = MetaTable.read(database.writer());
+        RecordSum sum = new RecordSum();
+        IndexLoader loader = new IndexLoader(meta);
+        this.index = loader.load(database.writer(), sum);
+        this.loadedAttachments = loader.attachments();
+        this.loadedLeases = SqliteLeases.load(database.writer(), sum);
+        this.loadedRecords = SqliteRecords.load(database.writer(), sum);
+        sum.verify(meta);
+        this.published = new Published(StorePosition.of(meta), unsaved.view());
+        this.savedIndex = meta.appliedIndex();
+        this.writer = new Writer(database.writer(), meta);
+        this.keySpace = new SqliteKeySpace(writer, index, cache, unsaved);
+        this.leases = new SqliteLeases(writer);
+        this.records = new SqliteRecords(writer);
+        this.staging = new SqliteStaging(writer);
+        this.compaction = new Compaction(writer, index);
+        this.defragmenter = new PageDefragmenter(writer);
+        this.checkpointer = new Checkpointer(database, () -> savedIndex, fatal);
+        log.info(
+                "opened database revision={} compactRevision={} appliedIndex={} appliedTerm={} records={}",
+                meta.revision(),
+                meta.compactRevision(),
+                meta.appliedIndex(),
+                meta.appliedTerm(),
+                sum.records());
+    }
+
+    /**
+     * Opens the database, creating it if necessary, and rebuilds the key index.
+     *
+     * @param file the database file; its directory must exist, and this process must have exclusive access
+     * @param readConnections the maximum number of concurrent reads; further reads wait
+     * @param fatal called with an error on the checkpoint thread, after which the node must stop
+     * @throws CorruptDatabaseException if any record that is read is corrupt
+     */
+    public static SqliteStore open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
+        return open(file, readConnections, ROW_CACHE_BYTES, fatal);
+    }
+
+    /**
+     * Opens the database with a row cache of the given size.
+     *
+     * @param cacheBytes the maximum size of the row cache
+     */
+    static SqliteStore open(Path file, int readConnections, long cacheBytes, Consumer<Throwable> fatal)
+            throws IOException {
+        SqliteDatabase<HistoryRowReader> database = openLoaded(file, readConnections);
+        try {
+            return new SqliteStore(database, new RowCache(cacheBytes), fatal);
+        } catch (SQLException e) {
+            database.abandon();
+            throw StorageException.of("loading " + file, e);
+        } catch (RuntimeException e) {
+            database.abandon();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens the database. If a staged backup is marked for loading, it first replaces the data with that backup, so a
+     * pending restore also completes after a crash.
+     */
+    public static SqliteDatabase<HistoryRowReader> openLoaded(Path file, int readConnections) throws IOException {
+        SqliteDatabase<HistoryRowReader> database = SqliteDatabase.open(file, Schema.TABLES, readConnections);
+        Staging staging;
+        try {
+            staging = SqliteStaging.read(database.writer());
+        } catch (SQLException e) {
+            database.abandon();
+            throw StorageException.of("checking for a staged backup in " + file, e);
+        }
+        if (staging == null || !staging.isMarkedForLoading()) {
+            return database;
+        }
+        database.close();
+        StagedBackup.load(file, staging);
+        return SqliteDatabase.open(file, Schema.TABLES, readConnections);
+    }
+
+    @Override
+    public void restoreLeases(Consumer<Lease> granted, BiConsumer<Bytes, Long> attached) {
+        loadedLeases.forEach(granted);
+        loadedAttachments.forEach(attached);
+        loadedLeases = List.of();
+        loadedAttachments = new TreeMap<>();
+    }
+
+    @Override
+    public List<SystemRecord> takeRecords() {
+        List<SystemRecord> loaded = loadedRecords;
+        loadedRecords = List.of();
+        return loaded;
+    }
+
+    // ---- called by the apply thread
+
+    @Override
+    public void begin() {
+        writer.begin();
+    }
+
+    @Override
+    public KeySpace keySpace() {
+        return keySpace;
+    }
+
+    @Override
+    public void saveLease(Lease lease) {
+        leases.save(lease);
+    }
+
+    @Override
+    public void deleteLease(long id) {
+        leases.delete(id);
+    }
+
+    @Override
+    public void saveRecord(SystemRecord record) {
+        records.save(record);
+    }
+
+    @Override
+    public void deleteRecord(String name) {
+        records.delete(name);
+    }
+
+    @Override
+    public @Nullable Staging staging() {
+        try {
+            return SqliteStaging.read(database.writer());
+        } catch (SQLException e) {
+            throw StorageException.of("checking for a staged backup", e);
+        }
+    }
+
+    @Override
+    public void beginStaging(Staging begun) {
+        staging.begin(begun);
+    }
+
+    @Override
+    public void stage(long offset, Bytes chunk, Staging after) {
+        staging.stage(offset, chunk, after);
+    }
+
+    @Override
+    public void markForLoading(Staging completed) {
+        staging.markForLoading(completed);
+    }
+
+    @Override
+    public void dropStaging() {
+        staging.drop();
+    }
+
+    @Override
+    public void clusterId(long id) {
+        writer.requireOpen();
+        writer.clusterId(id);
+    }
+
+    @Override
+    public @Nullable KeyValue previous(Bytes key, long main) {
+        return keySpace.previous(key, main);
+    }
+
+    @Override
+    public void commit(long appliedIndex, long appliedTerm, long stateHash, Runnable beforeVisible) {
+        writer.applied(appliedIndex, appliedTerm, stateHash);
+        unsavedBatches++;
+        boolean full = writer.isFull();
+        if (full) {
+            writer.commit();
+            unsaved.clear();
+        } else {
+            writer.endBatch();
+        }
+        beforeVisible.run();
+        publish(StorePosition.of(writer.meta()));
+        if (full) {
+            saved();
+        }
+    }
+
+    @Override
+    public boolean isUnsaved() {
+        return writer.isUnsaved();
+    }
+
+    @Override
+    public void save() {
+        if (writer.save()) {
+            unsaved.clear();
+            publish(published.position);
+            saved();
+        }
+    }
+
+    private void publish(StorePosition position) {
+        published = new Published(position, unsaved.view());
+    }
+
+    /**
+     * Advances {@link #savedIndex} and reports the written bytes to the WAL checkpointer. Call it after all changes
+     * that readers can see have been committed in SQLite.
+     */
+    private void saved() {
+        long index = published.position.appliedIndex();
+        long entries = index - savedIndex;
+        savedIndex = index;
+        long written = keySpace.takeWrittenBytes() + staging.takeWrittenBytes();
+        checkpointer.committed(unsavedBatches, entries, written + TRANSACTION_BYTES);
+        unsavedBatches = 0;
+    }
+
+    @Override
+    public long contentHash() {
+        return writer.contentHash();
+    }
+
+    @Override
+    public boolean isCompactionPending() {
+        return compaction.isPending();
+    }
+
+    @Override
+    public boolean compactStep(int rowsMax) {
+        save();
+        boolean done = compaction.step(rowsMax);
+        checkpointer.batchCommitted(rowsMax, (long) rowsMax * DatabasePages.BYTES / 4);
+        return done;
+    }
+
+    @Override
+    public boolean defragmentStep(boolean rows) {
+        save();
+        boolean done = defragmenter.step(rows);
+        checkpointer.batchCommitted(PageDefragmenter.ROWS_MAX, PageDefragmenter.BYTES_WRITTEN);
+        return done;
+    }
+
+    @Override
+    public boolean releaseWal() {
+        save();
+        return checkpointer.truncateWal();
+    }
+
+    @Override
+    public long diskBytes() {
+        return writer.size().totalBytes() + database.walBytes();
+    }
+
+    @Override
+    public void minimizeDiskUse(boolean lowDiskSpace) {
+        save();
+        checkpointer.setLowDiskSpace(lowDiskSpace);
+    }
+
+    // ---- called by any thread
+
+    @Override
+    public StorePosition position() {
+        return published.position;
+    }
+
+    @Override
+    public <T> T read(Function<KeySpace, T> evaluation) {
+        while (true) {
+            // read this before any row, so that the queries find all rows of that revision (see ReadView)
+            Published seen = published;
+            try {
+                return database.readers()
+                        .read(rows -> evaluation.apply(
+                                new ReadView(seen.position, this::position, index, cache, seen.unsaved.over(rows))));
+            } catch (ReadView.OvertakenException e) {
+                // Retry with a new view. Each retry needs another compaction at a newer revision, so the loop ends.
+            }
+        }
+    }
+
+    @Override
+    public boolean holdsMoreThan(KeyRange range, int keys) {
+        return index.holdsMoreThan(range, keys);
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        return index.count(range, KeyIndex.limitOf(position().revision()));
+    }
+
+    @Override
+    public void prefetch(List<Bytes> keys) {
+        Published seen = published; // read first: rows of later batches may not be readable yet
+        database.readers().read(rows -> {
+            new KeyReads(index, cache, seen.unsaved.over(rows), compacted -> {})
+                    .prefetch(keys, seen.position.revision());
+            return true;
+        });
+    }
+
+    @Override
+    public <T> @Nullable T readInMemory(Function<KeySpace, T> evaluation) {
+        try {
+            return evaluation.apply(new ReadView(position(), this::position, index, cache, null));
+        } catch (KeyReads.NotInMemoryException | ReadView.OvertakenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public HistoryBatch history(
+            long from, long to, Predicate<Bytes> wanted, boolean prevKv, int revisionsMax, long bytesMax) {
+        Published seen = published;
+        if (from < seen.position.compactRevision()) {
+            throw compacted(from, seen.position);
+        }
+        long last = Math.min(to, seen.position.revision());
+        return database.readers()
+                .read(rows -> new HistoryReader(
+                                index, seen.unsaved.over(rows), this::position, wanted, prevKv, revisionsMax, bytesMax)
+                        .read(from, last));
+    }
+
+    @Override
+    public HistoryHash hash(long revision) {
+        try (ReadConnection<HistoryRowReader> connection = database.openReader()) {
+            while (true) {
+                Published seen = published;
+                StorePosition position = seen.position;
+                long upTo = revision == 0 ? position.revision() : revision;
+                requireReadable(upTo, position);
+                int hash = HistoryHasher.by(index, position.compactRevision())
+                        .hash(seen.unsaved.over(connection.reader()), upTo);
+                connection.end();
+                if (position().compactRevision() == position.compactRevision()) {
+                    return new HistoryHash(hash, upTo, position.compactRevision(), position.revision());
+                }
+            }
+        }
+    }
+
+    @Override
+    public long verify(long from, int rowsMax, long bytesMax) {
+        long[] seen = new long[3]; // row count, byte count, packed revision of the last row
+        long last = Revision.lastOf(position().revision()); // later rows were only just written, so they are skipped
+        database.readers().read(rows -> {
+            seen[0] = 0;
+            seen[1] = 0;
+            seen[2] = 0;
+            rows.history(from, last, row -> {
+                KeyValue keyValue = row.withValue();
+                seen[0]++;
+                seen[1] += keyValue.key().length() + keyValue.value().length();
+                seen[2] = row.packed();
+                return seen[0] < rowsMax && seen[1] < bytesMax;
+            });
+            return true;
+        });
+        return seen[0] < rowsMax && seen[1] < bytesMax ? 0 : seen[2] + 1;
+    }
+
+    @Override
+    public void checkIntegrity() {
+        try (Connection snapshot = database.openSnapshot()) {
+            CopyVerifier.verify(snapshot);
+        } catch (SQLException e) {
+            throw StorageException.of("checking the database's integrity", e);
+        }
+    }
+
+    @Override
+    public long indexBytes() {
+        return index.heapBytes();
+    }
+
+    private static void requireReadable(long revision, StorePosition position) {
+        if (revision > position.revision()) {
+            throw new MvccException(
+                    MvccException.Kind.FUTURE_REVISION,
+                    "revision " + revision + " is a future revision; the current revision is " + position.revision());
+        }
+        if (revision < position.compactRevision()) {
+            throw compacted(revision, position);
+        }
+    }
+
+    private static MvccException compacted(long revision, StorePosition position) {
+        return new MvccException(
+                MvccException.Kind.COMPACTED,
+                "revision " + revision + " is below the compacted revision " + position.compactRevision());
+    }
+
+    @Override
+    public DatabaseSize size() {
+        return writer.size();
+    }
+
+    @Override
+    public long persist() throws IOException {
+        return checkpointer.persist();
+    }
+
+    @Override
+    public CopiedDatabase copyTo(Path target) throws IOException {
+        database.copyTo(target);
+        try {
+            return CopyVerifier.readMetadata(target);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(target);
+            throw e;
+        }
+    }
+
+    // ---- files that are not open
+
+    /**
+     * Reads the applied index and revisions of the store in {@code file} without modifying the file.
+     *
+     * @return null if there is no store, or if it cannot be read without modifying it
+     */
+    public static @Nullable StorePosition position(Path file) throws IOException {
+        return StoppedDatabase.read(file, connection -> StorePosition.of(MetaTable.read(connection)));
+    }
+
+    /** Copies the database of a stopped member; see {@link StoppedDatabase#copy}. */
+    public static void copyStopped(Path file, Path target) throws IOException {
+        StoppedDatabase.copy(file, target);
+    }
+
+    /**
+     * Verifies {@code copy} and durably replaces {@code file} with it. A crash leaves either the old database or the
+     * new one. Both paths must be on the same file system, and the store on {@code file} must be closed or abandoned.
+     */
+    public static CopiedDatabase install(Path copy, Path file) throws IOException {
+        CopiedDatabase verified = CopyVerifier.verify(copy);
+        DatabaseFiles.replace(copy.toAbsolutePath(), file.toAbsolutePath());
+        return verified;
+    }
+
+    /**
+     * Commits all pending changes in SQLite and closes the database. Call it after the last write and the last read.
+     */
+    @Override
+    public void close() {
+        try {
+            save();
+        } catch (StorageException e) {
+            abandon();
+            throw e;
+        }
+        checkpointer.close();
+        database.close();
+        index.clear();
+    }
+
+    /**
+     * Releases the database after an error or before it is replaced: rolls back and writes nothing more. A normal close
+     * would checkpoint the WAL to storage that may have just failed.
+     */
+    @Override
+    public void abandon() {
+        writer.abandon();
+        checkpointer.close();
+        database.abandon();
+        index.clear();
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorlite.internal.kvstore.file;
+
+import io.quorlite.internal.kvstore.table.HistoryRowReader;
+import io.quorlite.internal.kvstore.table.MetaTable;
+import io.quorlite.internal.kvstore.table.RecordSum;
+import io.quorlite.internal.kvstore.table.Schema;
+import io.quorlite.internal.kvstore.table.SqliteLeases;
+import io.quorlite.internal.kvstore.table.SqliteRecords;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.mvcc.Revision;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.DatabaseCopies;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
+public final class CopyVerifier {
+    private CopyVerifier() {}
+
+    /**
+     * Reads the applied index, revisions and file size of a copy of the key-value database. Verifies only the schema
+     * and the {@code meta} table.
+     */
+    public static CopiedDatabase readMetadata(Path copy) throws IOException {
+        try (Connection connection = DatabaseCopies.open(copy)) {
+            Schema.check(connection);
+            return new CopiedDatabase(StorePosition.of(MetaTable.read(connection)), Files.size(copy));
+        } catch (SQLException e) {
+            throw StorageException.of("reading the database copy " + copy, e);
+        }
+    }
+
+    public static CopiedDatabase verify(Path copy) throws IOException {
+        return verify(copy, Throttle.none());
+    }
+
+    /**
+     * Verifies a copy of the key-value database: each row's checksum, that no row is missing, and SQLite's b-tree
+     * structure.
+     *
+     * @throws CorruptDatabaseException if a check fails
+     */
+    public static CopiedDatabase verify(Path copy, Throttle throttle) throws IOException {
+        CopiedDatabase metadata = readMetadata(copy);
+        try (Connection connection = DatabaseCopies.open(copy, throttle)) {
+            verify(connection);
+        } catch (SQLException e) {
+            throw StorageException.of("verifying the database copy " + copy, e);
+        }
+        return metadata;
+    }
+
+    /**
+     * Verifies the key-value database on {@code connection}: each row's checksum, the row count and SQLite's b-tree
+     * structure. The caller must prevent writes or hold a read transaction.
+     *
+     * @throws CorruptDatabaseException if a check fails
+     */
+    public static void verify(Connection connection) throws SQLException {
+        RecordSum sum = new RecordSum();
+        new HistoryRowReader(connection).history(0, Revision.lastOf(Revision.MAIN_MAX), row -> {
+            row.withValue();
+            sum.add(row.checksum());
+            return true;
+        });
+        SqliteLeases.load(connection, sum);
+        SqliteRecords.load(connection, sum);
+        sum.verify(MetaTable.read(connection));
+        DatabaseCopies.checkTrees(connection);
+    }
+}

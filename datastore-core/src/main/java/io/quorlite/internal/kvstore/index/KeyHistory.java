@@ -1,0 +1,154 @@
+package io.quorlite.internal.kvstore.index;
+
+import io.quorlite.internal.mvcc.KeyState;
+import io.quorlite.internal.mvcc.Revision;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions of one key, as packed revisions in ascending order. A tombstone's revision is negated. One writer thread
+ * appends and trims; any thread may read.
+ *
+ * <p>The array stores its own used length, so a reader gets both from one volatile read, and an append within the
+ * capacity allocates nothing:
+ *
+ * <pre>
+ *   versions[0]       the number of entries; written with release semantics after the new entry
+ *   versions[1..n]    the entries, never changed once valid
+ *   versions[n+1..]   spare capacity
+ * </pre>
+ *
+ * Growing and trimming create a new array. A reader that still holds the old array sees a slightly earlier state, as if
+ * it had run a moment sooner.
+ */
+public final class KeyHistory {
+    private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(long[].class);
+
+    private volatile long[] versions = {0, 0};
+
+    /**
+     * The position in {@link RowCache} of a cached version, usually the newest; 0 if none. Any thread may write it, and
+     * a stale value is harmless.
+     */
+    private volatile long cachePosition;
+
+    // Metadata of the newest version; used only by the writer thread.
+    private long createRevision;
+    private long version;
+
+    /** Appends the newest version. Writer thread only; {@code packed} must be greater than all earlier revisions. */
+    void append(long packed, boolean tombstone, long createRevision, long version) {
+        long[] array = versions;
+        int n = (int) array[0];
+        long entry = tombstone ? -packed : packed;
+        if (n + 1 < array.length) {
+            array[n + 1] = entry;
+            ELEMENT.setRelease(array, 0, (long) (n + 1));
+        } else {
+            long[] grown = Arrays.copyOf(array, n + 2 + (n >> 1) + (n > 1 ? 1 : 0));
+            grown[n + 1] = entry;
+            grown[0] = n + 1L;
+            versions = grown;
+        }
+        this.createRevision = createRevision;
+        this.version = version;
+    }
+
+    /**
+     * Returns the newest packed revision at or below {@code limit}: negated for a tombstone, 0 if there is none. Any
+     * thread may call it.
+     */
+    public long floor(long limit) {
+        long[] array = versions;
+        int n = (int) (long) ELEMENT.getAcquire(array, 0);
+        int found = floorIndex(array, n, limit);
+        return found == 0 ? 0 : array[found];
+    }
+
+    /** Returns the metadata of the newest version, or null if that version is a tombstone. Writer thread only. */
+    @Nullable KeyState latest() {
+        long[] array = versions;
+        long newest = array[(int) array[0]];
+        return newest > 0 ? new KeyState(createRevision, Revision.mainOf(newest), version) : null;
+    }
+
+    /** Returns the number of versions. Writer thread only. */
+    int size() {
+        return (int) versions[0];
+    }
+
+    /**
+     * Returns the newest packed revision, negated for a tombstone. Writer thread only; the history must not be empty.
+     */
+    long newest() {
+        long[] array = versions;
+        return array[(int) array[0]];
+    }
+
+    /**
+     * Drops the versions that a compaction at main revision {@code compacted} supersedes, and passes them to
+     * {@code dropped}. Of the versions at or below that revision only the newest is kept. A tombstone is kept only if
+     * it is at exactly that revision, because a watch may still start there (etcd's rule, {@code mvcc/key_index.go}).
+     * Writer thread only.
+     *
+     * @return whether any version remains
+     */
+    boolean compact(long compacted, LongSink dropped) {
+        long[] array = versions;
+        int n = (int) array[0];
+        int kept = floorIndex(array, n, Revision.lastOf(compacted)); // the index of the oldest version to keep
+        if (kept == 0) {
+            return true;
+        }
+        if (array[kept] < 0 && Revision.mainOf(-array[kept]) < compacted) {
+            kept++;
+        }
+        for (int i = 1; i < kept; i++) {
+            dropped.accept(Math.abs(array[i]));
+        }
+        if (kept > n) {
+            return false;
+        }
+        if (kept > 1) {
+            long[] trimmed = new long[n - kept + 2];
+            System.arraycopy(array, kept, trimmed, 1, n - kept + 1);
+            trimmed[0] = n - kept + 1L;
+            versions = trimmed;
+        }
+        return true;
+    }
+
+    /** Returns the index of the newest entry at or below {@code limit}, or 0 if there is none. */
+    private static int floorIndex(long[] array, int n, long limit) {
+        if (n == 0 || Math.abs(array[n]) <= limit) {
+            return n; // fast path: most reads want the newest version
+        }
+        int low = 1; // invariant: entries before low are at or below limit; entries from high on are above it
+        int high = n;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Math.abs(array[middle]) <= limit) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low - 1;
+    }
+
+    long cachePosition() {
+        return cachePosition;
+    }
+
+    void cachePosition(long position) {
+        cachePosition = position;
+    }
+
+    /** A callback that receives the packed revision of each version that compaction drops. */
+    @FunctionalInterface
+    public interface LongSink {
+        void accept(long packed);
+    }
+}

@@ -1,0 +1,382 @@
+package io.quorlite.internal.kvstore.index;
+
+import io.quorlite.internal.mvcc.KeyState;
+import io.quorlite.internal.mvcc.Revision;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-heap sorted map from each key to the revisions of its versions, like etcd's treeIndex. A revision is stored
+ * packed: main and sub revision in one {@code long}. Supports one writer thread and any number of concurrent readers.
+ *
+ * <p>The map is an array, the directory, of {@link KeyChunk}s (groups of adjacent keys) in key order. Adding,
+ * recreating or deleting a key replaces its chunk in the directory. Splitting a full chunk or removing an empty one
+ * creates a new directory. Within one directory a live key never moves to another chunk, so a reader that holds a
+ * directory sees each key once.
+ *
+ * <p>The index may contain revisions that are not visible yet, and a compaction may remove versions that a slow reader
+ * still needs. Readers therefore pass a limit, which is the last packed revision visible to them, and check afterwards
+ * that no compaction has passed it. Every version at or below the limit was indexed before the limit became visible.
+ */
+public final class KeyIndex {
+    private volatile AtomicReferenceArray<KeyChunk> directory;
+
+    /**
+     * The key that the writer thread last looked up; {@code foundHistory} caches the result. A typical transaction
+     * compares, reads and writes the same key, and each search of the index costs several CPU cache misses. Writer
+     * thread only.
+     */
+    private @Nullable Bytes foundKey;
+
+    private @Nullable KeyHistory foundHistory;
+
+    /**
+     * The heap bytes that this index takes, as estimated by {@link IndexSize}. Only the writer thread changes the
+     * value.
+     */
+    private final AtomicLong heapBytes = new AtomicLong();
+
+    /** Creates an index from chunks in key order: either a single empty chunk or any number of non-empty ones. */
+    KeyIndex(List<KeyChunk> chunks) {
+        directory = directory(chunks);
+        for (KeyChunk chunk : chunks) {
+            long versions = 0;
+            for (KeyHistory history : chunk.histories()) {
+                versions += history.size();
+            }
+            grow(keyBytes(chunk) + IndexSize.of(0, 0, versions));
+        }
+    }
+
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private void grow(long bytes) {
+        heapBytes.setRelease(heapBytes.getPlain() + bytes);
+    }
+
+    private static long keyBytes(KeyChunk chunk) {
+        long lengths = 0;
+        for (Bytes key : chunk.keys()) {
+            lengths += key.length();
+        }
+        return IndexSize.of(chunk.size(), lengths, 0);
+    }
+
+    /**
+     * Removes all entries to free their memory. Called after a new index has replaced this one, because old readers may
+     * keep this object reachable.
+     */
+    public void clear() {
+        foundKey = null;
+        foundHistory = null;
+        directory = directory(List.of(KeyChunk.EMPTY));
+        heapBytes.set(0);
+    }
+
+    /** Returns the largest possible packed revision of main revision {@code main}. */
+    public static long limitOf(long main) {
+        return main >= Revision.MAIN_MAX ? Long.MAX_VALUE : Revision.lastOf(main);
+    }
+
+    /**
+     * Appends a version and returns the key's history. Writer thread only; {@code packed} must be greater than all
+     * earlier revisions.
+     */
+    public KeyHistory append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
+        grow(IndexSize.of(0, 0, 1));
+        KeyHistory found = found(key);
+        if (found != null && !tombstone && found.newest() > 0) {
+            // The key exists and is not being deleted, so its chunk does not change.
+            found.append(packed, false, createRevision, version);
+            return found;
+        }
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        int number = chunkOf(chunks, key);
+        int at = chunks.get(number).search(key);
+        return at < 0
+                ? appendNew(chunks, number, -at - 1, key, packed, tombstone, createRevision, version)
+                : append(chunks, number, at, packed, tombstone, createRevision, version);
+    }
+
+    private KeyHistory appendNew(
+            AtomicReferenceArray<KeyChunk> chunks,
+            int number,
+            int at,
+            Bytes key,
+            long packed,
+            boolean tombstone,
+            long createRevision,
+            long version) {
+        // Add the first version before inserting the KeyHistory into the index, so that no reader finds an empty one.
+        KeyHistory created = new KeyHistory();
+        grow(IndexSize.of(1, key.length(), 0));
+        created.append(packed, tombstone, createRevision, version);
+        insert(chunks, number, at, key, created, !tombstone, packed);
+        return created;
+    }
+
+    private static KeyHistory append(
+            AtomicReferenceArray<KeyChunk> chunks,
+            int number,
+            int at,
+            long packed,
+            boolean tombstone,
+            long createRevision,
+            long version) {
+        KeyChunk chunk = chunks.get(number);
+        KeyHistory history = chunk.histories()[at];
+        boolean existed = history.newest() > 0;
+        history.append(packed, tombstone, createRevision, version);
+        if (existed == tombstone) {
+            chunks.set(number, chunk.changed(!tombstone, packed));
+        }
+        return history;
+    }
+
+    private void insert(
+            AtomicReferenceArray<KeyChunk> chunks,
+            int number,
+            int at,
+            Bytes key,
+            KeyHistory history,
+            boolean exists,
+            long packed) {
+        KeyChunk chunk = chunks.get(number);
+        if (!chunk.isFull()) {
+            chunks.set(number, chunk.with(at, key, history, exists, packed));
+            return;
+        }
+        // Split the full chunk in half. If the key is greater than all others, start a new chunk instead, so that keys
+        // added in ascending order produce full chunks.
+        int half = number == chunks.length() - 1 && at == chunk.size() ? chunk.size() : chunk.size() / 2;
+        KeyChunk low = chunk.part(0, half);
+        KeyChunk high = chunk.part(half, chunk.size());
+        if (at < half) {
+            low = low.with(at, key, history, exists, packed);
+        } else {
+            high = high.with(at - half, key, history, exists, packed);
+        }
+        List<KeyChunk> more = new ArrayList<>(chunks.length() + 1);
+        for (int i = 0; i < chunks.length(); i++) {
+            if (i == number) {
+                more.add(low);
+                more.add(high);
+            } else {
+                more.add(chunks.get(i));
+            }
+        }
+        directory = directory(more);
+    }
+
+    /** Returns the metadata of the key's newest version, or null if the key does not exist. Writer thread only. */
+    public @Nullable KeyState latest(Bytes key) {
+        KeyHistory history = found(key);
+        if (history == null) {
+            history = history(key);
+            foundKey = key;
+            foundHistory = history;
+        }
+        return history == null ? null : history.latest();
+    }
+
+    private @Nullable KeyHistory found(Bytes key) {
+        return key.equals(foundKey) ? foundHistory : null;
+    }
+
+    /** Returns the versions of {@code key}, or null if there are none. */
+    public @Nullable KeyHistory history(Bytes key) {
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        return chunks.get(chunkOf(chunks, key)).history(key);
+    }
+
+    /**
+     * Returns the packed revision of the key's newest version at or below {@code limit}: negated for a tombstone, 0 if
+     * there is none.
+     */
+    public long floor(Bytes key, long limit) {
+        KeyHistory history = history(key);
+        return history == null ? 0 : history.floor(limit);
+    }
+
+    /**
+     * Returns the number of {@link KeyChunk}s (groups of adjacent keys). The time to count all keys is proportional to
+     * this number.
+     */
+    public int chunkCount() {
+        return directory.length();
+    }
+
+    /** Counts the keys in {@code range} that exist at the packed revision {@code limit}. */
+    public long count(KeyRange range, long limit) {
+        if (range.single()) {
+            return floor(range.from(), limit) > 0 ? 1 : 0;
+        }
+        if (range.isEmpty()) {
+            return 0;
+        }
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        int first = chunkOf(chunks, range.from());
+        Bytes to = range.to();
+        int last = to == null ? chunks.length() - 1 : chunkOf(chunks, to);
+        long count = 0;
+        for (int i = first; i <= last; i++) {
+            KeyChunk chunk = chunks.get(i);
+            int begin = i == first ? chunk.ceiling(range.from()) : 0;
+            int end = i == last && to != null ? chunk.ceiling(to) : chunk.size();
+            count += chunk.alive(begin, end, limit);
+        }
+        return count;
+    }
+
+    /**
+     * Returns whether {@code range} has more than {@code keys} entries, including deleted keys that are not yet
+     * compacted. Stops as soon as the result is known.
+     */
+    public boolean holdsMoreThan(KeyRange range, int keys) {
+        if (range.single() || range.isEmpty()) {
+            return false;
+        }
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        int first = chunkOf(chunks, range.from());
+        Bytes to = range.to();
+        int last = to == null ? chunks.length() - 1 : chunkOf(chunks, to);
+        long entries = 0;
+        for (int i = first; i <= last && entries <= keys; i++) {
+            KeyChunk chunk = chunks.get(i);
+            int begin = i == first ? chunk.ceiling(range.from()) : 0;
+            int end = i == last && to != null ? chunk.ceiling(to) : chunk.size();
+            entries += end - begin;
+        }
+        return entries > keys;
+    }
+
+    /**
+     * Visits the keys that exist at the packed revision {@code limit}, in key order, until the visitor returns false.
+     */
+    public void scan(KeyRange range, long limit, Visitor visitor) {
+        if (range.isEmpty()) {
+            return;
+        }
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        int first = chunkOf(chunks, range.from());
+        Bytes to = range.to();
+        for (int i = first; i < chunks.length(); i++) {
+            KeyChunk chunk = chunks.get(i);
+            for (int at = i == first ? chunk.ceiling(range.from()) : 0; at < chunk.size(); at++) {
+                Bytes key = chunk.keys()[at];
+                if (to != null && key.compareTo(to) >= 0) {
+                    return;
+                }
+                KeyHistory history = chunk.histories()[at];
+                long packed = history.floor(limit);
+                if (packed > 0 && !visitor.visit(key, packed, history)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /**
+     * Drops the superseded versions of the keys after {@code after}, and passes their packed revisions to
+     * {@code dropped}. Processes whole chunks until it has visited {@code keysMax} keys. Writer thread only.
+     *
+     * @param after the key at which the previous call stopped, or null to start
+     * @return the key at which this call stopped, or null if it reached the end
+     */
+    public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, KeyHistory.LongSink dropped) {
+        foundKey = null; // the cached key may be removed
+        foundHistory = null;
+        AtomicReferenceArray<KeyChunk> chunks = directory;
+        int number = after == null ? 0 : chunkAfter(chunks, after);
+        int first = number;
+        List<KeyChunk> kept = new ArrayList<>();
+        boolean shrunk = false;
+        int visited = 0;
+        Bytes stopped = null;
+        for (; number < chunks.length() && visited < keysMax; number++) {
+            KeyChunk chunk = chunks.get(number);
+            KeyChunk rest = chunk.compacted(compacted, packed -> {
+                grow(-IndexSize.of(0, 0, 1));
+                dropped.accept(packed);
+            });
+            if (rest != chunk) {
+                shrunk = true;
+                grow(keyBytes(rest) - keyBytes(chunk));
+            }
+            kept.add(rest);
+            visited += chunk.size();
+            stopped = chunk.size() == 0 ? stopped : chunk.keys()[chunk.size() - 1];
+        }
+        if (shrunk) {
+            // Publish a new array of chunks instead of replacing single elements, so that a concurrent search never
+            // meets an empty chunk.
+            directory = replaced(chunks, first, kept);
+        }
+        return number == chunks.length() ? null : stopped;
+    }
+
+    /**
+     * Returns a copy of the array {@code chunks} in which {@code kept} replaces the same number of chunks, starting at
+     * index {@code first}. Empty chunks are dropped, and neighbours that together fit in half a chunk are merged.
+     */
+    private static AtomicReferenceArray<KeyChunk> replaced(
+            AtomicReferenceArray<KeyChunk> chunks, int first, List<KeyChunk> kept) {
+        List<KeyChunk> fewer = new ArrayList<>(chunks.length());
+        for (int i = 0; i < chunks.length(); i++) {
+            boolean visited = i >= first && i < first + kept.size();
+            KeyChunk chunk = visited ? kept.get(i - first) : chunks.get(i);
+            int last = fewer.size() - 1;
+            if (last >= 0 && fewer.get(last).size() + chunk.size() <= KeyChunk.KEYS_MAX / 2) {
+                fewer.set(last, fewer.get(last).concat(chunk));
+            } else if (chunk.size() > 0) {
+                fewer.add(chunk);
+            }
+        }
+        return directory(fewer.isEmpty() ? List.of(KeyChunk.EMPTY) : fewer);
+    }
+
+    private static AtomicReferenceArray<KeyChunk> directory(List<KeyChunk> chunks) {
+        return new AtomicReferenceArray<>(chunks.toArray(new KeyChunk[0]));
+    }
+
+    /** Returns the index of the last chunk that starts at or before {@code key}, or 0 if there is none. */
+    private static int chunkOf(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
+        int low = 0;
+        int high = chunks.length() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            KeyChunk chunk = chunks.get(middle);
+            if (chunk.size() > 0 && chunk.keys()[0].compareTo(key) <= 0) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    /**
+     * Returns the index of the first chunk that has a key greater than {@code key}, or the number of chunks if there is
+     * none.
+     */
+    private static int chunkAfter(AtomicReferenceArray<KeyChunk> chunks, Bytes key) {
+        int number = chunkOf(chunks, key);
+        KeyChunk chunk = chunks.get(number);
+        boolean reachesBeyond = chunk.size() > 0 && chunk.keys()[chunk.size() - 1].compareTo(key) > 0;
+        return reachesBeyond ? number : number + 1;
+    }
+
+    /** Receives the keys that exist at the scanned revision. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Visits a key and returns whether to continue. */
+        boolean visit(Bytes key, long packed, KeyHistory history);
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorlite.internal.kvstore.table;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Access to history rows for one read operation. Not thread-safe. */
+public interface HistoryRows {
+    /** Returns the version of {@code key} at the packed revision {@code packed}, or null if there is no such row. */
+    @Nullable KeyValue row(Bytes key, long packed, boolean withValue);
+
+    /**
+     * Fetches the rows {@code wanted} into {@code found}, in the same order. An element is left null if its row does
+     * not exist, or if the query reached its byte limit first. {@code found} must have a length of at least
+     * {@link HistoryRowReader#FETCH_MAX}.
+     */
+    void rows(List<HistoryRowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
+
+    /** Visits the rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns false. */
+    void history(long from, long to, HistoryRowReader.HistoryVisitor visitor);
+}

@@ -1,0 +1,181 @@
+package io.quorlite.internal.membership;
+
+import io.quorlite.members.ClusterRecords;
+import io.quorlite.members.MemberBelongings;
+import io.quorlite.members.Release;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.system.SystemTxn;
+import io.quorlite.system.SystemTxn.Change;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Publishes this member's release and maintains the cluster version. It sets a new cluster's initial version, and
+ * raises the version on request if all members run this release. Thread-safe; no method blocks.
+ */
+public final class VersionKeeper implements MemberBelongings {
+    public static final long TICK_MILLIS = 100;
+
+    private static final int ATTEMPTS_MAX = 5;
+
+    /**
+     * The number of {@link #tick} calls to skip after one found nothing to do. A change of the cluster metadata ends
+     * the pause early.
+     */
+    private static final int IDLE_TICKS = 10;
+
+    private final Replication replication;
+    private final ClusterRecords records;
+    private final StoredVersion version;
+    private final BooleanSupplier founding;
+    private final Consumer<Release> versionListener;
+    private final VersionPoll versionPoll;
+    private final InitialVersion initialVersion;
+    private final AtomicBoolean publishing = new AtomicBoolean();
+    private volatile boolean changed = true;
+    private int ticksToSkip; // used only by the ticking thread
+
+    /**
+     * Creates this member's maintainer of the cluster version.
+     *
+     * @param founding whether this is an initial member of a cluster that had no version at the last check
+     * @param versionListener receives the cluster version, repeatedly
+     * @param random generates {@link VersionPoll} request numbers that differ from those of other members
+     */
+    public VersionKeeper(
+            Replication replication,
+            ClusterRecords records,
+            StoredVersion version,
+            BooleanSupplier founding,
+            Consumer<Release> versionListener,
+            LongSupplier random,
+            LongSupplier nanoClock) {
+        this.replication = replication;
+        this.records = records;
+        this.version = version;
+        this.founding = founding;
+        this.versionListener = versionListener;
+        this.versionPoll = new VersionPoll(replication, records, version, random, nanoClock);
+        this.initialVersion = new InitialVersion(replication, records, version, versionPoll);
+    }
+
+    /**
+     * Raises the cluster version to this release. Fails with {@link ReplicationException.Kind#MEMBERSHIP} if any member
+     * does not confirm within {@code patience} that it runs this release.
+     */
+    public CompletableFuture<Void> raise(Duration timeout) {
+        return raise(timeout, ATTEMPTS_MAX);
+    }
+
+    private CompletableFuture<Void> raise(Duration timeout, int attempts) {
+        changed = true;
+        return versionPoll.ask(timeout).thenCompose(result -> {
+            if (result.done()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return result.silent().isEmpty() && attempts > 1
+                    ? raise(timeout, attempts - 1)
+                    : CompletableFuture.failedFuture(notConfirmed(result.silent()));
+        });
+    }
+
+    private static ReplicationException notConfirmed(List<Member> unresponsive) {
+        String reason = unresponsive.isEmpty()
+                ? "concurrent changes by other members kept interrupting the version check; retry"
+                : unresponsive.stream().map(Member::name).collect(Collectors.joining(", "))
+                        + (unresponsive.size() == 1 ? " has" : " have") + " not confirmed running version "
+                        + Release.THIS;
+        return new ReplicationException(ReplicationException.Kind.MEMBERSHIP, reason);
+    }
+
+    /**
+     * Makes the next {@link #tick} recheck the cluster version and this member's reported release. Call it after the
+     * cluster metadata has changed.
+     */
+    public void changed() {
+        changed = true;
+    }
+
+    /**
+     * Publishes this member's release and advances any pending change of the cluster version; skips most calls while
+     * idle. Call it every {@link #TICK_MILLIS}, on one thread.
+     */
+    public void tick() {
+        if (ticksToSkip > 0 && !changed) {
+            ticksToSkip--;
+            return;
+        }
+        changed = false; // reset first, so that a concurrent change triggers the next tick
+        ticksToSkip = poll() ? IDLE_TICKS : 0;
+    }
+
+    /**
+     * Publishes this member's release, and takes the next step in setting or raising the cluster version. Returns true
+     * if nothing is left to do.
+     */
+    private boolean poll() {
+        ReplicationStatus status = replication.status();
+        long self = status.memberId();
+        if (status.leaderId() == 0 || replication.members().stream().noneMatch(member -> member.id() == self)) {
+            versionPoll.tickWithoutLeader();
+            return false; // no leader, or this member has not been added yet
+        }
+        boolean reported = publishRelease(self);
+        if (version.exists()) {
+            versionListener.accept(version.get());
+        } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
+            initialVersion.poll();
+        }
+        if (!founding.getAsBoolean()) {
+            version.markFormed();
+        }
+        versionPoll.tick();
+        return reported && version.exists() && !founding.getAsBoolean() && versionPoll.isIdle();
+    }
+
+    /**
+     * Fails any pending attempt to raise the cluster version with {@code reason}. Called when this member can no longer
+     * change the cluster metadata.
+     */
+    public void stop(Exception reason) {
+        versionPoll.stop(reason);
+    }
+
+    /**
+     * Stores this member's release in the cluster metadata, unless the stored value is current and responds to the
+     * latest {@link VersionPoll} request. Returns true if nothing had to be stored.
+     */
+    private boolean publishRelease(long self) {
+        MemberRelease reported = MemberRelease.of(records, self).orElse(null);
+        long requestNumber = VersionPoll.currentNumber(records);
+        boolean known = reported != null
+                && reported.release().equals(Release.THIS)
+                && (requestNumber == 0 || reported.answered() == requestNumber);
+        if (!known && publishing.compareAndSet(false, true)) {
+            Change change =
+                    new Change(MemberRelease.recordName(self), new MemberRelease(Release.THIS, requestNumber).encode());
+            var unused = records.commit(new SystemTxn(List.of(), List.of(change)))
+                    .whenComplete((done, failure) -> publishing.set(false)); // the next tick retries after a failure
+        }
+        return known;
+    }
+
+    @Override
+    public List<Change> leftOf(Set<Long> formerMembers) {
+        return formerMembers.stream()
+                .map(MemberRelease::recordName)
+                .filter(name -> records.get(name).isPresent())
+                .map(name -> new Change(name, null))
+                .toList();
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorlite.internal.membership.group;
+
+import io.quorlite.datastore.ClusterMembers;
+import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.internal.kv.read.LeaderRetries;
+import io.quorlite.internal.membership.FormerMembers;
+import io.quorlite.internal.membership.RoleView;
+import io.quorlite.members.MemberBelongings;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberChange;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.Replication;
+import io.quorlite.roles.QuorumGuard;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Implements {@link ClusterMembers} on the Raft group. Thread-safe. */
+final class GroupMembers implements ClusterMembers {
+    /**
+     * The timeout of a membership change: long enough for a change that takes several Raft steps and first has to wait
+     * for another change.
+     */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final Replication replication;
+    private final LeaderRetries retries;
+    private final RoleView view;
+    private final FormerMembers former;
+
+    /**
+     * Creates the membership API.
+     *
+     * @param retries retries membership changes; its timeout must be {@link #TIMEOUT}
+     */
+    GroupMembers(Replication replication, LeaderRetries retries, RoleView view, FormerMembers former) {
+        this.replication = replication;
+        this.retries = retries;
+        this.view = view;
+        this.former = former;
+    }
+
+    @Override
+    public List<Member> all() {
+        return replication.members();
+    }
+
+    @Override
+    public List<Member> former() {
+        return replication.formerMembers();
+    }
+
+    @Override
+    public Optional<String> refusal(QuorumGuard.Action action, long memberId, Duration heardWithin) {
+        return QuorumGuard.refusal(action, memberId, view.members(heardWithin.toMillis()), view::nameOf);
+    }
+
+    @Override
+    public void clearWithMember(MemberBelongings belongings) {
+        former.addCleanup(belongings);
+    }
+
+    @Override
+    public List<MemberProgress> progress() {
+        return replication.progress();
+    }
+
+    @Override
+    public CompletableFuture<Void> addLearner(Member member) {
+        return change(new MemberChange.AddLearner(member));
+    }
+
+    @Override
+    public CompletableFuture<Void> promote(long memberId) {
+        return change(new MemberChange.Promote(memberId));
+    }
+
+    @Override
+    public CompletableFuture<Void> demote(long memberId) {
+        return change(new MemberChange.Demote(memberId));
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(long memberId) {
+        return change(new MemberChange.Remove(memberId)).thenCompose(removed -> former.clear());
+    }
+
+    /**
+     * Submits a membership change, and retries while another one is in progress, such as a promotion by automatic role
+     * management.
+     */
+    private CompletableFuture<Void> change(MemberChange change) {
+        return retries.call(() -> replication.changeMember(change), Set.of(Kind.OVERLOADED));
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorlite.internal.membership.group;
+
+import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.replication.PeerAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A membership change request from a member to the leader, and its wire format (big-endian). A retry has the same
+ * {@code number}, which lets the leader recognize it.
+ *
+ * <pre>
+ * request   version:1 = 2 | verb:1 | number:8 | member id:8 | address (MOVE only): UTF-8
+ * response  1 not the leader, retry | 2 in progress, retry | 3 + ordinal of a {@link MemberOutcome}
+ * </pre>
+ *
+ * @param address the new peer address for {@code MOVE}; empty for other verbs
+ */
+public record MembershipRequest(Verb verb, long number, long memberId, String address) {
+    private static final byte VERSION = 2; // 1 is a LeaseRequest
+    private static final int HEAD_BYTES = 18;
+    private static final byte NOT_LEADING = 1;
+    private static final byte IN_PROGRESS = 2;
+    private static final byte OUTCOMES = 3;
+
+    public enum Verb {
+        REMOVE,
+        PROMOTE,
+        MOVE
+    }
+
+    /** Creates a request with a new random request id ({@code number}) and no peer address. */
+    public static MembershipRequest of(Verb verb, long memberId) {
+        return of(verb, memberId, "");
+    }
+
+    public static MembershipRequest of(Verb verb, long memberId, String address) {
+        return new MembershipRequest(verb, ThreadLocalRandom.current().nextLong(), memberId, address);
+    }
+
+    PeerAddress target() {
+        return PeerAddress.parse(address);
+    }
+
+    public byte[] encode() {
+        byte[] text = address.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(HEAD_BYTES + text.length)
+                .put(VERSION)
+                .put((byte) verb.ordinal())
+                .putLong(number)
+                .putLong(memberId)
+                .put(text)
+                .array();
+    }
+
+    /** Returns whether the encoded request is a membership change request. */
+    public static boolean matches(byte[] request) {
+        return request.length >= HEAD_BYTES && request[0] == VERSION;
+    }
+
+    /**
+     * Decodes a request from its wire format.
+     *
+     * @throws IllegalArgumentException if this release does not know the request's type of change
+     */
+    public static MembershipRequest decode(byte[] request) {
+        if (request[1] < 0 || request[1] >= Verb.values().length) {
+            throw new IllegalArgumentException("unknown type of membership change request");
+        }
+        return new MembershipRequest(
+                Verb.values()[request[1]],
+                ByteBuffer.wrap(request, 2, 8).getLong(),
+                ByteBuffer.wrap(request, 10, 8).getLong(),
+                new String(request, HEAD_BYTES, request.length - HEAD_BYTES, StandardCharsets.UTF_8));
+    }
+
+    public static byte[] notLeader() {
+        return new byte[] {NOT_LEADING};
+    }
+
+    public static byte[] inProgress() {
+        return new byte[] {IN_PROGRESS};
+    }
+
+    public static byte[] encodeOutcome(MemberOutcome outcome) {
+        return new byte[] {(byte) (OUTCOMES + outcome.ordinal())};
+    }
+
+    public static boolean isInProgress(byte[] response) {
+        return response[0] == IN_PROGRESS;
+    }
+
+    public static boolean isOutcome(byte[] response) {
+        return response[0] >= OUTCOMES;
+    }
+
+    public static MemberOutcome outcome(byte[] response) {
+        return MemberOutcome.values()[response[0] - OUTCOMES];
+    }
+}

@@ -1,0 +1,556 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.backup.online.BackupParts;
+import io.quorlite.internal.concurrent.NodeThreads;
+import io.quorlite.internal.concurrent.SerialChanges;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.failure.NodeFailure;
+import io.quorlite.internal.health.HealthParts;
+import io.quorlite.internal.integrity.repair.Integrity;
+import io.quorlite.internal.kv.lease.LeaseCalls;
+import io.quorlite.internal.kv.lease.LeaseKeeper;
+import io.quorlite.internal.kv.metrics.ApplyMetrics;
+import io.quorlite.internal.kv.metrics.OperationMetrics;
+import io.quorlite.internal.kv.proposal.AuthenticatedProposer;
+import io.quorlite.internal.kv.proposal.LogParts;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.kv.proposal.SystemCalls;
+import io.quorlite.internal.kv.read.ReadPath;
+import io.quorlite.internal.kv.state.AuthTokens;
+import io.quorlite.internal.kv.state.CompactionSweep;
+import io.quorlite.internal.kv.state.Defragmentation;
+import io.quorlite.internal.kv.state.PeriodicFlush;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kv.watch.StoreWatchHistory;
+import io.quorlite.internal.kv.watch.WatchProgress;
+import io.quorlite.internal.kv.write.WritePath;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.membership.StoredVersion;
+import io.quorlite.internal.membership.VersionKeeper;
+import io.quorlite.internal.membership.group.GroupParts;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.directory.MemberSettings;
+import io.quorlite.internal.storage.disk.FullDisk;
+import io.quorlite.internal.storage.sqlite.DatabaseSize;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.watch.WatchHub;
+import io.quorlite.internal.watch.WatchLimits;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.members.Release;
+import io.quorlite.members.VersionSkewException;
+import io.quorlite.replication.DiskFullException;
+import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.replication.Replication;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running member. The only place where the components are wired together, started and stopped. Thread-safe. */
+public final class MemberNode implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(MemberNode.class);
+
+    /** How long a closing member waits for in-flight proposals to complete. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
+
+    /** How long {@link #close} waits. If disk I/O takes longer, the directory stays locked until it finishes. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(60);
+
+    private final DatastoreConfig config;
+    private final NodeFailure failure;
+    private final DataDirectory directory;
+    private final NodeThreads threads;
+    private final StoreState state;
+    private final LogParts logParts;
+    private final SystemCalls records;
+    private final ClusterVersion version;
+    private final VersionKeeper versionKeeper;
+    private final AuthTokens tokens;
+
+    private final SerialChanges accountChanges;
+    private final HealthParts health;
+    private final GroupParts group;
+    private final LeaseKeeper leaseKeeper;
+    private final LeaseCalls leases;
+    private final WatchHub hub;
+    private final WatchProgress progress;
+    private final CompactionSweep sweep;
+    private final Defragmentation defragmentation;
+    private final OperationMetrics operations = new OperationMetrics();
+    private final ReadPath reads;
+    private final WritePath writes;
+    private final BackupParts backups;
+    private final SqlParts sql;
+    private final Integrity integrity;
+    private final StoreReplica replica;
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private final MemberCloser closing;
+    private volatile @Nullable Exception closeFailure;
+
+    /** Opens and starts all components. On failure, closes those that were already opened. */
+    public static MemberNode open(DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment)
+            throws IOException {
+        OpenedParts opened = new OpenedParts();
+        try {
+            MemberNode node = new MemberNode(config, factory, environment, opened);
+            node.start();
+            return node;
+        } catch (StorageException e) {
+            opened.close(config.name(), e, CLOSE_MAX);
+            throw failed(config, new IOException("cannot open the database in " + config.directory(), e));
+        } catch (IOException e) {
+            opened.close(config.name(), e, CLOSE_MAX);
+            throw failed(config, e);
+        } catch (RuntimeException e) {
+            opened.close(config.name(), e, CLOSE_MAX);
+            throw e;
+        }
+    }
+
+    /** Returns the settings that identify the configured member and its initial peers. */
+    public static MemberSettings settings(DatastoreConfig config) {
+        DatastoreConfig.Invitation invitation = config.invitation();
+        return new MemberSettings(
+                config.name(),
+                config.clusterToken(),
+                config.peers(),
+                config.peerListen(),
+                config.peerAdvertise(),
+                invitation == null
+                        ? null
+                        : new MemberSettings.Invitation(invitation.clusterId(), invitation.memberId()));
+    }
+
+    private static IOException failed(DatastoreConfig config, IOException failure) {
+        return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
+    }
+
+    private MemberNode(
+            DatastoreConfig config, ReplicationFactory factory, MemberEnvironment environment, OpenedParts opened)
+            throws IOException {
+        LongSupplier nanoClock = environment.nanoClock();
+        long timeoutNanos = config.requestTimeout().toNanos();
+        this.config = config;
+        this.failure = new NodeFailure(config.name(), config.directory());
+        this.closing = new MemberCloser(config.name(), this::closeParts, this::completeTerminated);
+        this.directory = opened.add(DataDirectory.open(config.directory(), settings(config)));
+        MemberIdentity identity = directory.identity();
+        this.threads = opened.add(environment.threads().start(config.name(), config.readThreads()));
+        this.state = opened.add(new StoreState(
+                environment.stores(),
+                directory.database(),
+                identity.clusterId(),
+                NodeThreads.connections(config.readThreads()),
+                failure,
+                identity.networked() && directory.usesFeaturesAfterFirstRelease()));
+        Replication replication = opened.add(factory.create(config, identity, directory));
+        this.logParts = LogParts.over(
+                replication, state.position(), environment.random().getAsLong(), timeoutNanos, nanoClock);
+        Proposer proposer = logParts.proposer();
+        this.leaseKeeper = new LeaseKeeper(
+                replication,
+                logParts.barriers(),
+                proposer,
+                state::leases,
+                config.electionTimeout().toMillis(),
+                nanoClock);
+        this.leases = new LeaseCalls(replication, logParts.retries(), logParts.barriers(), state::leases, state::auth);
+        this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
+        boolean alone = identity.initialMembers().size() == 1;
+        StoredVersion storedVersion =
+                new StoredVersion(records, assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
+        this.version = storedVersion.view();
+        version.require();
+        this.versionKeeper = new VersionKeeper(
+                replication,
+                records,
+                storedVersion,
+                // a corrupt member cannot read whether the cluster version is already recorded
+                () -> directory.isFounding() && !state.isCorrupt(),
+                release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
+                environment.random(),
+                nanoClock);
+        this.tokens = new AuthTokens(nanoClock);
+
+        this.accountChanges = new SerialChanges("users and roles", timeoutNanos, nanoClock);
+        this.health = HealthParts.of(
+                config,
+                directory,
+                environment.volumes().of(directory.root()),
+                environment.heap(),
+                state,
+                replication,
+                records,
+                threads.maintenance(),
+                failure);
+        this.group = GroupParts.of(config, replication, records, health, versionKeeper, threads.timer(), nanoClock);
+        this.hub = new WatchHub(
+                new StoreWatchHistory(state, this::readFailed),
+                threads.watches(),
+                WatchLimits.DEFAULT,
+                state.revision());
+        this.progress = new WatchProgress(hub, threads.timer(), failure);
+        this.sweep = new CompactionSweep(state, threads.maintenance(), failure);
+        this.defragmentation =
+                new Defragmentation(state, () -> health.disk().status().isFull(), threads.maintenance(), failure);
+        this.reads = new ReadPath(
+                state,
+                logParts.barriers(),
+                threads,
+                config.readThreads(),
+                environment.heap(),
+                operations,
+                this::readFailed);
+        this.writes = new WritePath(
+                new AuthenticatedProposer(proposer, state::auth, version),
+                logParts,
+                state,
+                reads,
+                sweep,
+                config,
+                health,
+                nanoClock);
+        this.sql = SqlParts.of(
+                config, directory, state, logParts, records, version, health, threads, environment, failure);
+        this.backups = BackupParts.of(
+                directory, state, sql.snapshots(), logParts, reads, records, version, health, threads, nanoClock);
+        opened.add(sql.replicas());
+        opened.add(sql.rebuild());
+        opened.add(sql.leaderSessions());
+        this.integrity = opened.add(new Integrity(
+                config.name(),
+                state,
+                sql.snapshots(),
+                logParts.applied(),
+                replication,
+                version,
+                health.alarms(),
+                health.corruptRows(),
+                new ServicePause(
+                        state,
+                        proposer,
+                        hub,
+                        leaseKeeper,
+                        group.roleKeeper(),
+                        records,
+                        health.alarms(),
+                        sweep,
+                        backups.preRestoreData(),
+                        sql.replicas()),
+                threads,
+                nanoClock,
+                failure));
+        this.replica = new StoreReplica(
+                config.name(),
+                state,
+                logParts,
+                hub,
+                leaseKeeper,
+                group,
+                records,
+                tokens,
+                sweep,
+                backups.preRestoreData(),
+                threads.timer(),
+                health,
+                new ApplyMetrics(operations),
+                integrity,
+                sql,
+                failure::stop); // stop without a repair: after a fatal replication error, no snapshot can be fetched
+    }
+
+    private void start() throws IOException {
+        failure.onFailure((reason, cause) -> {
+            state.fail(); // first, to prevent further disk access
+            sql.replicas().stop();
+            integrity.stop(cause);
+            stopServing(reason);
+            hub.fail(reason);
+            closeReplicationAsync();
+            if (cause instanceof RemovedFromClusterException) {
+                directory.markRemoved(String.valueOf(cause.getMessage()));
+            }
+            if (cause instanceof DiskFullException) {
+                health.disk().releaseReserve();
+            }
+            terminated.completeExceptionally(cause);
+        });
+        records.listen(this::versionMayHaveChanged);
+        sql.replicas().begin();
+        logParts.replication().start(replica);
+        integrity.awaitIntact();
+        records.listen(group.roleKeeper()::wake);
+        records.listen(versionKeeper::changed);
+        records.listen(group.former()::changed);
+        progress.every(config.watchProgressInterval());
+        PeriodicFlush flush = new PeriodicFlush(state, threads.maintenance(), failure);
+        PeriodicMemberTasks.begin(this, sql, tokens, flush, threads.timer(), failure);
+        sweep.wake(); // resume deleting compacted rows if the previous run did not finish
+        backups.preRestoreData().convertInBackground(); // resume saving the data that a restore replaced as a backup
+        log.info(
+                "{} started member={} cluster={} appliedIndex={} revision={}",
+                config.name(),
+                MemberIdentity.hex(directory.identity().memberId()),
+                MemberIdentity.hex(directory.identity().clusterId()),
+                logParts.applied().get(),
+                state.revision());
+    }
+
+    /**
+     * Returns the cluster version to assume until this member can read the version from the replicated cluster
+     * metadata.
+     */
+    private static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
+        if (foundsClusterAlone) {
+            return Release.THIS;
+        }
+        // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
+        // version of at least 0.2.
+        return corrupt ? new Release(0, 2) : Release.FIRST;
+    }
+
+    private void readFailed(Throwable thrown) {
+        integrity.readFailed(thrown);
+    }
+
+    /**
+     * Stops the member if the cluster version now exceeds this binary's, because it might not understand later log
+     * entries.
+     */
+    private void versionMayHaveChanged() {
+        try {
+            version.changed();
+            version.require();
+        } catch (VersionSkewException e) {
+            failure.accept(e);
+        }
+    }
+
+    /**
+     * Takes a failed member out of the Raft group's work by closing replication, so that it cannot remain the leader.
+     * Runs asynchronously, because the calling thread may be one of the Raft library's.
+     */
+    private void closeReplicationAsync() {
+        try {
+            threads.maintenance().execute(logParts.replication()::close);
+        } catch (RejectedExecutionException e) {
+            log.debug("{} is already closing, which also closes its Raft log", config.name());
+        }
+    }
+
+    public DatastoreConfig config() {
+        return config;
+    }
+
+    public StoreState state() {
+        return state;
+    }
+
+    public LogParts log() {
+        return logParts;
+    }
+
+    public Replication replication() {
+        return logParts.replication();
+    }
+
+    public StoreReplica replica() {
+        return replica;
+    }
+
+    public SystemRecords records() {
+        return records;
+    }
+
+    public ClusterVersion version() {
+        return version;
+    }
+
+    public VersionKeeper versionKeeper() {
+        return versionKeeper;
+    }
+
+    public AuthTokens tokens() {
+        return tokens;
+    }
+
+    public MemberIdentity identity() {
+        return directory.identity();
+    }
+
+    public SerialChanges accountChanges() {
+        return accountChanges;
+    }
+
+    public HealthParts health() {
+        return health;
+    }
+
+    public GroupParts group() {
+        return group;
+    }
+
+    public LeaseKeeper leaseKeeper() {
+        return leaseKeeper;
+    }
+
+    public LeaseCalls leases() {
+        return leases;
+    }
+
+    public WatchHub hub() {
+        return hub;
+    }
+
+    public WatchProgress progress() {
+        return progress;
+    }
+
+    public Defragmentation defragmentation() {
+        return defragmentation;
+    }
+
+    public OperationMetrics operations() {
+        return operations;
+    }
+
+    public ReadPath reads() {
+        return reads;
+    }
+
+    public WritePath writes() {
+        return writes;
+    }
+
+    public BackupParts backups() {
+        return backups;
+    }
+
+    public SqlParts sql() {
+        return sql;
+    }
+
+    public Integrity integrity() {
+        return integrity;
+    }
+
+    public DatastoreStatus status() {
+        StorePosition position = state.position();
+        DatabaseSize size = state.size();
+        return new DatastoreStatus(
+                directory.identity().clusterId(),
+                logParts.replication().status(),
+                position.appliedIndex(),
+                position.revision(),
+                position.compactRevision(),
+                size.totalBytes(),
+                size.inUseBytes(),
+                health.alarmTexts());
+    }
+
+    public CompletableFuture<Void> terminated() {
+        return terminated.copy();
+    }
+
+    /**
+     * Closes the member and returns after the directory is unlocked. If called from a thread that closing has to wait
+     * for, it only starts closing and returns immediately.
+     *
+     * @throws DatastoreException on timeout; closing continues, and the directory stays locked until it is done
+     */
+    @Override
+    public void close() {
+        if (replica.isApplying() || failure.isNotifying()) {
+            closing.begin();
+        } else if (!closing.run(CLOSE_MAX)) {
+            String message = config.name() + " did not close within " + CLOSE_MAX.toSeconds()
+                    + " s because disk I/O is still in progress. " + config.directory()
+                    + " stays locked until the I/O finishes or this process exits";
+            log.error(message);
+            throw new DatastoreException(DatastoreException.Kind.TIMEOUT, message);
+        }
+    }
+
+    private void closeParts() {
+        directory.closing();
+        logParts.proposer().rejectNewCommands(ExceptionMapper.stopped());
+        logParts.proposer().awaitIdle(DRAIN_MAX);
+        List<Exception> failures = new ArrayList<>();
+        sql.replicas().closing();
+        step(failures, sql.rebuild()::close);
+        step(failures, integrity::close);
+        step(failures, logParts.replication()::close); // transfers leadership, applies what it can
+        boolean logMayBeWriting =
+                !failures.isEmpty(); // if closing failed, the Raft log may still be writing to the directory
+        step(failures, () -> stopServing(ExceptionMapper.stopped()));
+        step(failures, () -> endWatches(logMayBeWriting));
+        step(failures, sql.leaderSessions()::close);
+        step(failures, sql.replicas()::close);
+        step(failures, threads::close);
+        step(failures, state::close);
+        if (logMayBeWriting) {
+            log.error(
+                    "{} stays locked until this process exits: the Raft log may still write to it", config.directory());
+        } else {
+            step(failures, directory::close);
+        }
+        if (failures.isEmpty()) {
+            log.info(
+                    "{} closed appliedIndex={}",
+                    config.name(),
+                    logParts.applied().get());
+        } else {
+            closeFailure = failures.get(0);
+        }
+    }
+
+    private void completeTerminated() {
+        Exception failed = closeFailure;
+        if (failed == null) {
+            terminated.complete(null);
+        } else {
+            terminated.completeExceptionally(failed);
+        }
+    }
+
+    /** A shutdown step, which runs even if earlier steps failed. */
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    private void step(List<Exception> failures, Step step) {
+        try {
+            step.run();
+        } catch (Exception e) {
+            log.error("{} did not close cleanly", config.name(), e);
+            failures.add(e);
+        }
+    }
+
+    private void stopServing(DatastoreException reason) {
+        logParts.stop(reason);
+        group.stop(reason);
+        versionKeeper.stop(reason);
+        sweep.stop(reason);
+        defragmentation.stop(reason);
+    }
+
+    private void endWatches(boolean failed) {
+        if (failed) {
+            hub.fail(ExceptionMapper.stopped());
+        } else {
+            hub.close(ExceptionMapper.stopped());
+        }
+    }
+}

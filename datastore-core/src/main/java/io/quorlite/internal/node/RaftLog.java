@@ -1,0 +1,75 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.raft.RaftReplication;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.disk.Volume;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.replication.Replication;
+import java.io.IOException;
+
+/**
+ * Creates a member's Raft replication from its configuration and from the cluster id, member id and initial members
+ * stored in its data directory.
+ */
+public final class RaftLog {
+    /** The bytes allowed in a Raft log entry in addition to a request's keys and values. */
+    private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
+
+    /**
+     * Limits a Raft log segment file to the disk's size divided by this number. While no member lags, the log has at
+     * most a dozen segments.
+     */
+    private static final int SEGMENTS_ON_DISK = 64;
+
+    private static final long SEGMENT_BYTES_MIN = 1 << 20;
+
+    private RaftLog() {}
+
+    public static Replication create(DatastoreConfig config, MemberIdentity identity, DataDirectory directory)
+            throws IOException {
+        Member named = identity.self();
+        Member self = new Member(named.id(), named.name(), named.peerAddress(), false, config.clientUrls());
+        DatastoreConfig.PeerSecurity security = config.peerSecurity();
+        return new RaftReplication(RaftConfig.builder(directory.raft(), identity.clusterId(), self)
+                .staging(directory.staging())
+                .initialMembers(identity.initialMembers().stream()
+                        .map(member -> member.id() == self.id() ? as(member.learner(), self) : member)
+                        .toList())
+                .networked(identity.networked())
+                .listen(listen(config.peerListen(), self))
+                .security(security == null ? null : new RaftConfig.Security(security.identity(), security.check()))
+                .electionTimeout(config.electionTimeout())
+                .forwardTimeout(config.requestTimeout())
+                .logSegmentBytes(
+                        segmentBytes(config, Volume.local(directory.root()).totalBytes()))
+                .logTailEntries(config.logTailEntries())
+                .snapshotEntries(config.snapshotEntries())
+                .entryBytesMax(ENTRY_OVERHEAD_BYTES
+                        + Math.max(
+                                Proposer.ENTRY_BYTES_MAX + config.requestBytesMax(),
+                                SqlDatabases.COMMIT_GROUP_BYTES_MAX))
+                .build());
+    }
+
+    /**
+     * Returns the log segment size, reduced on a small disk. The log is compacted in whole segments, so large ones
+     * could fill the disk.
+     */
+    static long segmentBytes(DatastoreConfig config, long diskBytes) {
+        return Math.min(config.logSegmentBytes(), Math.max(SEGMENT_BYTES_MIN, diskBytes / SEGMENTS_ON_DISK));
+    }
+
+    private static Member as(boolean learner, Member self) {
+        return new Member(self.id(), self.name(), self.peerAddress(), learner, self.clientUrls());
+    }
+
+    private static PeerAddress listen(PeerAddress configured, Member self) {
+        return configured.port() == 0 ? self.peerAddress() : configured;
+    }
+}

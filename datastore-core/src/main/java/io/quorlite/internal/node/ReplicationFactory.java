@@ -1,0 +1,13 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.replication.Replication;
+import java.io.IOException;
+
+/** Creates a member's replicated log. Tests substitute their own implementation. */
+public interface ReplicationFactory {
+    /** Returns this member's replicated log, not yet started. */
+    Replication create(DatastoreConfig config, MemberIdentity identity, DataDirectory directory) throws IOException;
+}

@@ -1,0 +1,111 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.concurrent.NodeThreads;
+import io.quorlite.internal.concurrent.SerialChanges;
+import io.quorlite.internal.failure.NodeFailure;
+import io.quorlite.internal.health.HealthParts;
+import io.quorlite.internal.kv.proposal.LogParts;
+import io.quorlite.internal.kv.proposal.SystemCalls;
+import io.quorlite.internal.kv.state.StoreSnapshots;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.sql.replication.CommitGroupProposer;
+import io.quorlite.internal.sql.replication.DivergenceVotes;
+import io.quorlite.internal.sql.replication.SqlExports;
+import io.quorlite.internal.sql.replication.SqlRebuild;
+import io.quorlite.internal.sql.replication.SqlReplicas;
+import io.quorlite.internal.sql.routing.DatabaseCatalog;
+import io.quorlite.internal.sql.routing.DatabaseSessions;
+import io.quorlite.internal.sql.routing.ExportCheck;
+import io.quorlite.internal.sql.routing.LeaderSessions;
+import io.quorlite.internal.sql.routing.LeaderSqlTransport;
+import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.internal.storage.directory.DataDirectory;
+import io.quorlite.members.ClusterVersion;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * The components for a member's SQL databases.
+ *
+ * @param replicas applies the Raft log to the databases
+ * @param catalog creates, drops and looks up databases by name
+ * @param sessions opens clients' sessions
+ * @param leaderSessions hosts, on the leader, the sessions that followers forward
+ * @param exports exports databases as SQLite files
+ * @param snapshots creates and installs snapshots of the SQL databases together with the key-value database
+ * @param rebuild repairs corrupt or diverged databases, and resumes those paused for lack of disk space
+ */
+public record SqlParts(
+        SqlReplicas replicas,
+        DatabaseCatalog catalog,
+        DatabaseSessions sessions,
+        ExportCheck exportCheck,
+        LeaderSessions leaderSessions,
+        SqlExports exports,
+        StoreSnapshots snapshots,
+        SqlRebuild rebuild) {
+    /**
+     * The time limit for an SQL write statement on the leader. Every other member must run the statement again to apply
+     * it, which takes about as long.
+     */
+    private static final Duration STATEMENT_MAX = Duration.ofSeconds(30);
+
+    static SqlParts of(
+            DatastoreConfig config,
+            DataDirectory directory,
+            StoreState state,
+            LogParts log,
+            SystemCalls records,
+            ClusterVersion version,
+            HealthParts health,
+            NodeThreads threads,
+            MemberEnvironment environment,
+            NodeFailure failure) {
+        long timeoutNanos = config.requestTimeout().toNanos();
+        LongSupplier seeds = environment.random();
+        SqlDatabases all = new SqlDatabases(
+                directory.sqlDatabases(),
+                new SqlDatabase.Environment(
+                        new CommitGroupProposer(log.proposer(), threads.sql(), threads.timer()),
+                        timeoutNanos,
+                        STATEMENT_MAX.toNanos(),
+                        System::currentTimeMillis,
+                        seeds,
+                        health::sqlWriteRejection,
+                        threads.sql(),
+                        failure::stop,
+                        health.applySpace()));
+        all.quota().set(config.sqlQuotaBytes());
+        SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());
+        DatabaseCatalog catalog = new DatabaseCatalog(
+                records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
+        DatabaseSessions sessions = new DatabaseSessions(
+                config.name(),
+                catalog,
+                all,
+                log.barriers(),
+                threads.timer(),
+                () -> log.status().isLeader(),
+                () -> log.replication().status().isLeader(),
+                () -> new LeaderSqlTransport(
+                        log.replication(), directory.identity().memberId(), config.requestTimeout()));
+        return new SqlParts(
+                new SqlReplicas(state, all),
+                catalog,
+                sessions,
+                new ExportCheck(catalog, sessions, log.replication()::canFetchDatabase),
+                new LeaderSessions(log.replication(), (id, create) -> sessions.leaderSource(id)),
+                exports,
+                new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
+                new SqlRebuild(
+                        config.name(),
+                        state,
+                        log.applied(),
+                        log.replication(),
+                        all,
+                        new DivergenceVotes(log.replication(), records, all),
+                        threads.sql()));
+    }
+}

@@ -1,0 +1,431 @@
+package io.quorlite.internal.node;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.disk.DiskStatus;
+import io.quorlite.internal.backup.online.PreRestoreData;
+import io.quorlite.internal.health.HealthParts;
+import io.quorlite.internal.integrity.HashVerdict;
+import io.quorlite.internal.integrity.repair.HashRequest;
+import io.quorlite.internal.integrity.repair.Integrity;
+import io.quorlite.internal.kv.apply.ApplyBatch;
+import io.quorlite.internal.kv.lease.LeaseKeeper;
+import io.quorlite.internal.kv.lease.LeaseRequest;
+import io.quorlite.internal.kv.metrics.ApplyMetrics;
+import io.quorlite.internal.kv.proposal.LogParts;
+import io.quorlite.internal.kv.proposal.Proposer;
+import io.quorlite.internal.kv.proposal.SystemCalls;
+import io.quorlite.internal.kv.read.AppliedIndex;
+import io.quorlite.internal.kv.state.AuthTokens;
+import io.quorlite.internal.kv.state.CompactionSweep;
+import io.quorlite.internal.kv.state.StoreSnapshots;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.kvstore.file.CopiedDatabase;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.membership.RoleKeeper;
+import io.quorlite.internal.membership.group.GroupParts;
+import io.quorlite.internal.membership.group.MembershipRequest;
+import io.quorlite.internal.membership.group.MembershipRequestHandler;
+import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.internal.sql.replication.SqlReplicas;
+import io.quorlite.internal.sql.routing.ForwardedSqlRequest;
+import io.quorlite.internal.sql.routing.LeaderSessions;
+import io.quorlite.internal.statemachine.Outcome;
+import io.quorlite.internal.storage.bundle.CorruptBundleException;
+import io.quorlite.internal.storage.directory.MemberIdentity;
+import io.quorlite.internal.storage.disk.DiskSpace;
+import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.watch.WatchHub;
+import io.quorlite.replication.CommittedEntry;
+import io.quorlite.replication.DatabaseCopy;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The member's Raft state machine. It applies committed entries and notifies waiters. For each {@link ApplyBatch}, in
+ * this order:
+ *
+ * <ol>
+ *   <li>The commands and the applied index are written in one database transaction, which later batches may share.
+ *   <li>Each revision's events are queued for watchers.
+ *   <li>The revision becomes visible to readers, so a reader never sees a revision whose events are not yet queued.
+ *   <li>SQL databases receive their transactions, and apply them on their own threads.
+ *   <li>Waiters for the applied index and the commands' callers are notified last, so that they can read their writes.
+ * </ol>
+ *
+ * <p>Each entry is decoded once. Entries that the database already contains, which are redelivered after a restart or a
+ * snapshot, are skipped.
+ */
+public final class StoreReplica implements Replica {
+    private static final Logger log = LoggerFactory.getLogger(StoreReplica.class);
+
+    private final String name;
+    private final StoreState state;
+    private final AppliedIndex applied;
+    private final WatchHub hub;
+    private final Proposer proposer;
+    private final LeaseKeeper leases;
+    private final MembershipRequestHandler changes;
+    private final SystemCalls records;
+    private final AuthTokens tokens;
+    private final RoleKeeper roles;
+    private final CompactionSweep sweep;
+    private final PreRestoreData preRestoreData;
+    private final Executor timer;
+    private final DiskSpace disk;
+    private final HeapLimits heap;
+    private final ApplyMetrics metrics;
+    private final Integrity integrity;
+    private final SqlReplicas sql;
+    private final LeaderSessions sqlSessions;
+    private final StoreSnapshots snapshots;
+    private final Consumer<Throwable> fatal;
+    private volatile @Nullable Thread applying;
+
+    /**
+     * @param name this member's name, for log messages
+     * @param timer runs tasks that must not run on Raft threads
+     */
+    StoreReplica(
+            String name,
+            StoreState state,
+            LogParts log,
+            WatchHub hub,
+            LeaseKeeper leases,
+            GroupParts group,
+            SystemCalls records,
+            AuthTokens tokens,
+            CompactionSweep sweep,
+            PreRestoreData preRestoreData,
+            Executor timer,
+            HealthParts health,
+            ApplyMetrics metrics,
+            Integrity integrity,
+            SqlParts sql,
+            Consumer<Throwable> fatal) {
+        this.name = name;
+        this.state = state;
+        this.applied = log.applied();
+        this.hub = hub;
+        this.proposer = log.proposer();
+        this.leases = leases;
+        this.changes = group.changes();
+        this.records = records;
+        this.tokens = tokens;
+        this.roles = group.roleKeeper();
+        this.sweep = sweep;
+        this.preRestoreData = preRestoreData;
+        this.timer = timer;
+        this.disk = health.disk();
+        this.heap = health.index().heap();
+        this.metrics = metrics;
+        this.integrity = integrity;
+        this.sql = sql.replicas();
+        this.sqlSessions = sql.leaderSessions();
+        this.snapshots = sql.snapshots();
+        this.fatal = fatal;
+    }
+
+    @Override
+    public long appliedIndex() {
+        return applied.get();
+    }
+
+    @Override
+    public long appliedTerm() {
+        return applied.term();
+    }
+
+    @Override
+    public long completeIndex() {
+        return Math.min(applied.get(), sql.completeIndex());
+    }
+
+    @Override
+    public void logBegins(long index) {
+        sql.logBegins(index);
+    }
+
+    public ApplyMetrics metrics() {
+        return metrics;
+    }
+
+    /** Returns whether the current thread is applying entries, as it is inside a write's completion callback. */
+    boolean isApplying() {
+        return applying == Thread.currentThread();
+    }
+
+    /**
+     * Applies committed log entries. Ignores them while a corrupt database is waiting to be replaced by a snapshot,
+     * because they are redelivered afterwards.
+     */
+    @Override
+    public void apply(List<CommittedEntry> entries) {
+        if (state.outOfService() != null) {
+            return;
+        }
+        applying = Thread.currentThread();
+        try {
+            applyAndNotify(entries);
+        } catch (CorruptDatabaseException | DatastoreException e) {
+            if (!integrity.tryRepair(e)) {
+                throw e;
+            }
+        } finally {
+            applying = null;
+        }
+    }
+
+    private void applyAndNotify(List<CommittedEntry> entries) {
+        long known = applied.get();
+        for (CommittedEntry entry : entries) {
+            if (entry.index() > known) {
+                break;
+            }
+            sql.replay(entry);
+        }
+        Iterator<CommittedEntry> fresh =
+                entries.stream().filter(entry -> entry.index() > known).iterator();
+        while (fresh.hasNext()) {
+            ApplyBatch batch =
+                    new ApplyBatch(fresh, proposer::isOwn, hub, metrics, integrity.trail(), heap.resultBytes());
+            long begunNanos = System.nanoTime();
+            state.write(batch);
+            metrics.batchTook(System.nanoTime() - begunNanos);
+            batch.nonWriteOutcomes().forEach(this::updateVolatileState);
+            sql.applied(batch);
+            if (batch.restoresBackup()) {
+                load();
+            }
+            applied.advance(batch.lastIndex(), batch.lastTerm());
+            if (batch.changesSystemRecords()) {
+                // flush first: a listener may stop this member over the change, and the next start must see that change
+                state.save();
+                records.changed();
+            }
+            batch.entryResults().forEach(entry -> proposer.applied(entry.term(), entry.proposals(), entry.outcomes()));
+        }
+    }
+
+    /**
+     * Executes the final log entry of an online restore: replaces all data with the uploaded backup, before that entry
+     * is reported as applied. Watchers get a compaction error.
+     */
+    private void load() {
+        leases.pause(); // old deadlines must not expire leases in the restored data
+        metrics.installing(true);
+        try {
+            sql.finish();
+            state.load();
+            sql.replaced();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot load the backup for a restore", e);
+        } finally {
+            metrics.installing(false);
+        }
+        integrity.replaced();
+        log.info("{} restored its data from a backup revision={}", name, state.revision());
+        hub.rightsChanged();
+        hub.reset(state.revision());
+        leases.resume();
+        sweep.wake();
+        preRestoreData.convertInBackground();
+    }
+
+    /**
+     * Updates the state that lives outside the database after a command was applied: lease expiry times, the deletion
+     * of compacted rows, and authentication tokens.
+     */
+    private void updateVolatileState(Outcome outcome) {
+        if (outcome instanceof Outcome.LeaseGranted granted) {
+            leases.granted(granted.lease());
+        } else if (outcome instanceof Outcome.LeaseRevoked revoked) {
+            leases.revoked(revoked.id());
+        } else if (outcome instanceof Outcome.Compacted) {
+            sweep.compacted();
+        } else if (outcome instanceof Outcome.LoggedIn login) {
+            tokens.add(login);
+        }
+    }
+
+    @Override
+    public void leadershipGained(long term) {
+        log.info("{} became leader term={} appliedIndex={}", name, term, applied.get());
+        if (state.outOfService() == null) { // otherwise its state is stale, and it will transfer leadership
+            leases.promote(term);
+            roles.promote();
+            sql.leadershipGained(term);
+        }
+        proposer.leaderKnown();
+    }
+
+    @Override
+    public void leadershipLost() {
+        log.info("{} is no longer the leader", name);
+        leases.demote();
+        roles.demote();
+        sql.leadershipLost();
+    }
+
+    @Override
+    public void leaderChanged(long leaderId, long term) {
+        log.info(
+                "{} observed a leader change leader={} term={}",
+                name,
+                leaderId == 0 ? "none" : MemberIdentity.hex(leaderId),
+                term);
+        metrics.leaderChanged(leaderId);
+        if (leaderId != 0) {
+            runOnTimer(proposer::leaderKnown); // asynchronously: it proposes, and Raft may hold a lock here
+        }
+    }
+
+    private void runOnTimer(Runnable task) {
+        try {
+            timer.execute(task);
+        } catch (RejectedExecutionException e) {
+            log.debug("{} is closing", name);
+        }
+    }
+
+    @Override
+    public void membersChanged(List<Member> members) {
+        log.info(
+                "{} observed a membership change; the members are {}",
+                name,
+                members.stream().map(Member::name).toList());
+        roles.wake();
+    }
+
+    @Override
+    public void awaitDone(long index) {
+        sql.awaitDone(index);
+    }
+
+    @Override
+    public long persist() throws IOException {
+        try {
+            return Math.min(state.persist(), sql.persist());
+        } catch (CorruptDatabaseException e) {
+            if (integrity.tryRepair(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Writes a snapshot for another member to {@code target} and verifies it. Verifying here lets this member detect
+     * its own corruption; a receiver could only reject the snapshot and request it again.
+     */
+    @Override
+    public DatabaseCopy copyTo(Path target) throws IOException {
+        requireNoDivergence();
+        try {
+            CopiedDatabase copy = snapshots.copyTo(target);
+            state.verify(target);
+            requireNoDivergence(); // check again: the snapshot may have taken minutes
+            return new DatabaseCopy(
+                    copy.position().appliedIndex(), copy.position().appliedTerm(), copy.bytes());
+        } catch (CorruptDatabaseException e) {
+            integrity.readFailed(e);
+            throw e;
+        }
+    }
+
+    private void requireNoDivergence() throws IOException {
+        if (integrity.check().verdict() == HashVerdict.DIFFERENT) {
+            throw new IOException(
+                    "the members' data has diverged, and no snapshots are sent until that is resolved; see"
+                            + " the CORRUPT alarm");
+        }
+    }
+
+    /**
+     * Installs a snapshot received from the leader. A corrupt snapshot causes a plain {@link IOException}, so that it
+     * is not mistaken for corruption of this member's own data.
+     */
+    @Override
+    public void install(Path copy) throws IOException {
+        try {
+            replaceBy(copy);
+        } catch (CorruptDatabaseException | CorruptBundleException e) {
+            throw new IOException("the snapshot that this member received is corrupt: " + e.getMessage());
+        }
+    }
+
+    private void replaceBy(Path copy) throws IOException {
+        if (state.outOfService() != null) {
+            snapshots.install(
+                    copy,
+                    keys -> state.replaceCorrupt(
+                            keys, applied.get())); // the member lags beyond the start of the leader's log
+            sql.replaced();
+            StorePosition replaced = state.position();
+            applied.replaced(replaced.appliedIndex(), replaced.appliedTerm());
+            return;
+        }
+        // The snapshot may contain this member's pending proposals, so fail them with an unknown outcome before the
+        // applied index advances.
+        proposer.failSentAsUnknown();
+        metrics.installing(true);
+        try {
+            snapshots.install(copy, state::install);
+        } finally {
+            metrics.installing(false);
+        }
+        StorePosition position = state.position();
+        log.info(
+                "{} installed a snapshot appliedIndex={} revision={}",
+                name,
+                position.appliedIndex(),
+                position.revision());
+        hub.rightsChanged();
+        hub.reset(position.revision());
+        sql.replaced();
+        applied.advance(position.appliedIndex(), position.appliedTerm());
+        integrity.replaced();
+        records.changed();
+        sweep.wake();
+        // installing the snapshot may have completed an online restore, whose replaced data must be saved
+        preRestoreData.convertInBackground();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return disk.status().room() != DiskStatus.Room.NONE;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(byte[] request) {
+        try {
+            if (HashRequest.matches(request)) {
+                return CompletableFuture.completedFuture(integrity.check().handleReport(HashRequest.decode(request)));
+            }
+            if (ForwardedSqlRequest.matches(request)) {
+                return sqlSessions.handle(ForwardedSqlRequest.decode(request));
+            }
+            return MembershipRequest.matches(request)
+                    ? changes.handle(MembershipRequest.decode(request))
+                    : leases.handle(LeaseRequest.decode(request));
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public void fatal(Throwable cause) {
+        fatal.accept(cause);
+    }
+}

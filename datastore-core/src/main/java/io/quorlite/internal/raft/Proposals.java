@@ -1,0 +1,245 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.internal.raft.jraft.EngineNode;
+import io.quorlite.internal.raft.jraft.ProposalRejection;
+import io.quorlite.internal.raft.state.Leadership;
+import io.quorlite.internal.raft.state.PeerResponse;
+import io.quorlite.internal.raft.state.PeerResponse.Outcome;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.raft.transport.PeerKinds;
+import io.quorlite.internal.raft.transport.PeerReply;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import io.quorlite.replication.ProposalListener;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.sofajraft.Closure;
+import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.Status;
+import io.quorlite.sofajraft.entity.Task;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits proposals to SOFAJRaft if this member is the leader, and otherwise forwards them to the leader. Limits the
+ * number and size of in-flight proposals. Thread-safe.
+ *
+ * <p>A forwarded proposal is encoded as {@code term (8) entry}. The leader accepts it only in that term, and responds
+ * once it has applied or rejected the entry, or the outcome is unknown.
+ */
+final class Proposals {
+    /** Receives the outcome of one proposal. Called on any thread; must not block. */
+    private interface Completion {
+        void applied();
+
+        void refused(ReplicationException reason);
+
+        void unknown(ReplicationException reason);
+    }
+
+    private final Node node;
+    private final Leadership leadership;
+    private final @Nullable PeerTransport transport;
+    private final Duration forwardTimeout;
+    private final int entryBytesMax;
+    private final int entriesMax;
+    private final long bytesMax;
+    private int entries; // the number of in-flight proposals; guarded by this, as is the field bytes
+    private long bytes;
+
+    Proposals(Node node, Leadership leadership, @Nullable PeerTransport transport, RaftConfig config) {
+        this.node = node;
+        this.leadership = leadership;
+        this.transport = transport;
+        this.forwardTimeout = config.forwardTimeout();
+        this.entryBytesMax = config.entryBytesMax();
+        this.entriesMax = config.inFlightEntriesMax();
+        this.bytesMax = config.inFlightBytesMax();
+    }
+
+    void propose(byte[] entry, ProposalListener listener) {
+        Leadership.View view = leadership.view();
+        if (view.leading()) {
+            proposeHere(entry, listener, view.term());
+        } else if (view.leaderId() == 0 || transport == null) {
+            listener.refused(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
+        } else {
+            forward(transport, entry, listener, view);
+        }
+    }
+
+    /**
+     * Handles a proposal that a follower forwarded to this member as the leader. Runs on a network event loop and does
+     * not block, because SOFAJRaft rejects proposals if its queue is full.
+     */
+    void proposeFor(byte[] request, PeerReply reply) {
+        if (request.length <= Long.BYTES) {
+            reply.fail("the forwarded proposal contains no entry");
+            return;
+        }
+        long term = ByteBuffer.wrap(request).getLong();
+        Leadership.View view = leadership.view();
+        if (!view.leading() || view.term() != term) {
+            reply.send(PeerResponse.failed(Outcome.REFUSED, notLeader("of term " + term)));
+            return;
+        }
+        byte[] entry = Arrays.copyOfRange(request, Long.BYTES, request.length);
+        if (entry.length > entryBytesMax) {
+            reply.send(PeerResponse.failed(
+                    Outcome.REFUSED,
+                    new ReplicationException(
+                            Kind.TOO_LARGE,
+                            "the log entry has " + entry.length + " bytes, which exceeds the leader's limit of "
+                                    + entryBytesMax)));
+            return;
+        }
+        append(entry, term, new RemoteCompletion(reply));
+    }
+
+    private void proposeHere(byte[] entry, ProposalListener listener, long term) {
+        listener.sent(term); // first, because the entry may be applied before append() returns
+        append(entry, term, new LocalCompletion(listener));
+    }
+
+    private void append(byte[] entry, long term, Completion completion) {
+        if (!acquire(entry.length)) {
+            completion.refused(overloaded());
+            return;
+        }
+        EngineNode.propose(node, new Task(ByteBuffer.wrap(entry), new AppendClosure(completion, entry.length), term));
+    }
+
+    private void forward(PeerTransport to, byte[] entry, ProposalListener listener, Leadership.View leader) {
+        if (!acquire(entry.length)) {
+            listener.refused(overloaded());
+            return;
+        }
+        byte[] request = ByteBuffer.allocate(Long.BYTES + entry.length)
+                .putLong(leader.term())
+                .put(entry)
+                .array();
+        listener.sent(leader.term());
+        to.call(leader.leaderId(), PeerKinds.PROPOSE, request, forwardTimeout).whenComplete((reply, error) -> {
+            release(entry.length);
+            if (error == null) {
+                report(listener, PeerResponse.decode(reply));
+            } else {
+                reportLost(listener, error);
+            }
+        });
+    }
+
+    private static void report(ProposalListener listener, PeerResponse response) {
+        switch (response.outcome()) {
+            case DONE -> {} // the proposer sees success when it applies the entry
+            case REFUSED -> listener.refused(response.reason());
+            case UNKNOWN -> listener.unknown(response.reason());
+        }
+    }
+
+    private static void reportLost(ProposalListener listener, Throwable error) {
+        ReplicationException reason = PeerResponse.reason(error);
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        if (cause instanceof PeerUnavailableException lost && lost.kind() == PeerUnavailableException.Kind.UNSENT) {
+            listener.refused(reason);
+        } else {
+            listener.unknown(reason);
+        }
+    }
+
+    private synchronized boolean acquire(int length) {
+        if (entries >= entriesMax || bytes + length > bytesMax) {
+            return false;
+        }
+        entries++;
+        bytes += length;
+        return true;
+    }
+
+    private synchronized void release(int length) {
+        entries--;
+        bytes -= length;
+    }
+
+    private ReplicationException overloaded() {
+        return new ReplicationException(
+                Kind.OVERLOADED,
+                "too many proposals are in flight; the limit is " + entriesMax + " entries or " + bytesMax + " bytes");
+    }
+
+    private static ReplicationException notLeader(String detail) {
+        return new ReplicationException(Kind.NOT_LEADER, "not the leader " + detail);
+    }
+
+    private static final class LocalCompletion implements Completion {
+        private final ProposalListener listener;
+
+        LocalCompletion(ProposalListener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void applied() {} // the proposer sees success when it applies the entry
+
+        @Override
+        public void refused(ReplicationException reason) {
+            listener.refused(reason);
+        }
+
+        @Override
+        public void unknown(ReplicationException reason) {
+            listener.unknown(reason);
+        }
+    }
+
+    private static final class RemoteCompletion implements Completion {
+        private final PeerReply reply;
+
+        RemoteCompletion(PeerReply reply) {
+            this.reply = reply;
+        }
+
+        @Override
+        public void applied() {
+            reply.send(PeerResponse.done(new byte[0]));
+        }
+
+        @Override
+        public void refused(ReplicationException reason) {
+            reply.send(PeerResponse.failed(Outcome.REFUSED, reason));
+        }
+
+        @Override
+        public void unknown(ReplicationException reason) {
+            reply.send(PeerResponse.failed(Outcome.UNKNOWN, reason));
+        }
+    }
+
+    /** The callback that SOFAJRaft runs once per proposal, after the entry was applied locally or has failed. */
+    private final class AppendClosure implements Closure {
+        private final Completion completion;
+        private final int length;
+
+        AppendClosure(Completion completion, int length) {
+            this.completion = completion;
+            this.length = length;
+        }
+
+        @Override
+        public void run(Status status) {
+            release(length);
+            if (status.isOk()) {
+                completion.applied();
+                return;
+            }
+            ReplicationException rejection = ProposalRejection.of(status);
+            if (rejection != null) {
+                completion.refused(rejection);
+            } else {
+                completion.unknown(new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(status.getErrorMsg())));
+            }
+        }
+    }
+}

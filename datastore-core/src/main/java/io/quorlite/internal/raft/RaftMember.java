@@ -1,0 +1,535 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.counts.Durations;
+import io.quorlite.counts.PeerCounts;
+import io.quorlite.internal.raft.jraft.CommitNotifier;
+import io.quorlite.internal.raft.jraft.ElectionBackoff;
+import io.quorlite.internal.raft.jraft.EngineNode;
+import io.quorlite.internal.raft.jraft.NettyRpcServer;
+import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.jraft.QuorliteNodeOptions;
+import io.quorlite.internal.raft.jraft.VotingPolicy;
+import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.LeaderFailureDetector;
+import io.quorlite.internal.raft.membership.LeadershipTransfers;
+import io.quorlite.internal.raft.membership.MemberChanges;
+import io.quorlite.internal.raft.membership.MemberRegistry;
+import io.quorlite.internal.raft.membership.Membership;
+import io.quorlite.internal.raft.snapshot.LogRetention;
+import io.quorlite.internal.raft.snapshot.SnapshotDownload;
+import io.quorlite.internal.raft.snapshot.SnapshotReceiver;
+import io.quorlite.internal.raft.snapshot.SnapshotSender;
+import io.quorlite.internal.raft.snapshot.SnapshotStagingFile;
+import io.quorlite.internal.raft.snapshot.SnapshotStore;
+import io.quorlite.internal.raft.snapshot.SnapshotUri;
+import io.quorlite.internal.raft.snapshot.Snapshots;
+import io.quorlite.internal.raft.state.FatalFailures;
+import io.quorlite.internal.raft.state.FollowerProgress;
+import io.quorlite.internal.raft.state.Leadership;
+import io.quorlite.internal.raft.state.ObservedLogStorage;
+import io.quorlite.internal.raft.state.PeerResponse;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.raft.transport.MemberIds;
+import io.quorlite.internal.raft.transport.PeerKinds;
+import io.quorlite.internal.raft.transport.PeerListener;
+import io.quorlite.internal.raft.transport.PeerReply;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.RemovedFromClusterException;
+import io.quorlite.replication.Replica;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationCounts;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.conf.Configuration;
+import io.quorlite.sofajraft.core.State;
+import io.quorlite.sofajraft.entity.PeerId;
+import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
+import io.quorlite.sofajraft.util.timer.Timer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One running SOFAJRaft node, wired together with its stores, transport and supporting components. Thread-safe. */
+final class RaftMember {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
+    private static final long TRANSFER_MILLIS_MAX = 1_000;
+    private static final long TRANSFER_PAUSE_MILLIS = 20;
+    private static final int RPC_THREADS = 4;
+    private static final AtomicLong NEXT_LOCAL_GROUP_SUFFIX = new AtomicLong();
+
+    private final RaftConfig config;
+    private final Replica replica;
+    private final FatalFailures failures;
+    private final PeerId self;
+    private final ObservedLogStorage log;
+    private final Durations syncs;
+    private final EngineNode engine;
+    private final Node node;
+    private final @Nullable PeerTransport transport;
+    private @Nullable NettyRpcServer server;
+    private final ElectionBackoff backoff;
+    private final QuorliteNodeOptions options;
+    private final Leadership leadership;
+    private final Membership membership;
+    private final LostLogTailPolicy lostTailPolicy;
+    private final Proposals proposals;
+    private final ReadBarriers barriers;
+    private final Snapshots snapshots;
+    private final FollowerProgress progress;
+    private final MemberChanges changes;
+    private final LeadershipTransfers transfers;
+    private final SnapshotSender snapshotSender;
+    private final @Nullable SnapshotReceiver receiver;
+    private final ScheduledThreadPoolExecutor timer;
+    private final ScheduledThreadPoolExecutor snapshotWorker;
+    private final ScheduledThreadPoolExecutor snapshotSenderThread;
+    private final ScheduledThreadPoolExecutor snapshotCreatorThread;
+    private final ScheduledThreadPoolExecutor memberWorker;
+
+    RaftMember(
+            RaftConfig config,
+            Replica replica,
+            FatalFailures failures,
+            VoteStore votes,
+            ObservedLogStorage log,
+            Durations syncs,
+            @Nullable SnapshotMeta record,
+            MemberRegistry registry,
+            @Nullable PeerTransport transport,
+            Configuration initial) {
+        this.config = config;
+        this.replica = replica;
+        this.failures = failures;
+        this.transport = transport;
+        this.log = log;
+        this.syncs = syncs;
+        long selfId = config.self().id();
+        this.self = PeerIds.of(selfId);
+        this.timer = thread("raft-timer");
+        this.snapshotWorker = thread("raft-snapshot");
+        this.snapshotSenderThread = thread("raft-copies");
+        this.snapshotCreatorThread = thread("raft-copy-maker");
+        this.memberWorker = thread("raft-members");
+        this.engine = new EngineNode(groupId(config), self);
+        this.node = engine.node();
+        this.leadership = new Leadership(this::leadershipChanged);
+        this.membership = new Membership(selfId, registry, log, replica, transport, initial);
+        this.lostTailPolicy = new LostLogTailPolicy(config.self().name(), log, replica, log.getLastLogIndex());
+        this.backoff = new ElectionBackoff(membership::hasConnectedQuorum, lostTailPolicy::mayStand);
+        CommitNotifier notifier = new CommitNotifier(selfId);
+        this.options = new QuorliteNodeOptions(transport, backoff, notifier);
+        this.progress = new FollowerProgress(
+                selfId, node, leadership, transport, options.responses(), config.electionTimeout());
+        this.changes = new MemberChanges(engine, leadership, membership, progress, memberWorker);
+        this.proposals = new Proposals(node, leadership, transport, config);
+        this.barriers = new ReadBarriers(
+                engine,
+                leadership,
+                transport,
+                changes::inProgress,
+                timer,
+                config.electionTimeout().multipliedBy(2));
+        this.transfers = new LeadershipTransfers(
+                node, leadership, membership, progress, selfId, timer, config.electionTimeout());
+        this.snapshotSender = new SnapshotSender(
+                replica, registry, config.staging(), snapshotSenderThread, snapshotCreatorThread, failures);
+        this.receiver = receiver(registry);
+        SnapshotStore store = new SnapshotStore(
+                config.directory().resolve("snapshot"),
+                record,
+                selfId,
+                registry,
+                receiver == null ? index -> null : receiver,
+                failures);
+        this.snapshots = new Snapshots(
+                node,
+                replica,
+                log,
+                store,
+                failures,
+                snapshotWorker,
+                new LogRetention(
+                        (index, away) -> progress.anyBehind(membership.members(), index, away),
+                        () -> SnapshotStagingFile.freeBytes(config.directory()),
+                        System::nanoTime),
+                config);
+        options.setNewestTerm(votes::getTerm);
+        EngineOptions.set(options, config, initial);
+        options.setServiceFactory(new NodeStorage(log, votes, store));
+        options.setFsm(new ReplicaStateMachine(
+                replica, leadership, membership, log, store, notifier, failures, timer, selfId, node, snapshots));
+    }
+
+    /**
+     * Returns SOFAJRaft's group ID. A non-networked member gets a unique suffix, so that two with the same cluster ID
+     * do not collide in SOFAJRaft's process-wide registry.
+     */
+    private static String groupId(RaftConfig config) {
+        String id = "q" + Long.toHexString(config.clusterId());
+        return config.networked() ? id : id + "-" + NEXT_LOCAL_GROUP_SUFFIX.incrementAndGet();
+    }
+
+    private @Nullable SnapshotReceiver receiver(MemberRegistry registry) {
+        return transport == null
+                ? null
+                : new SnapshotReceiver(
+                        replica,
+                        new SnapshotDownload.Context(transport, registry, new SnapshotStagingFile(config.staging())),
+                        failures);
+    }
+
+    private ScheduledThreadPoolExecutor thread(String name) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, name + "-" + config.self().name());
+            thread.setDaemon(true);
+            return thread;
+        });
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return executor;
+    }
+
+    /**
+     * Starts the transport and SOFAJRaft.
+     *
+     * @param timers wraps the election, vote and step-down timers; see {@link RaftEnvironment}
+     */
+    void start(UnaryOperator<Timer> timers) throws IOException {
+        boolean started = false;
+        try {
+            if (transport != null) {
+                listen(transport);
+            }
+            boolean initialised = engine.start(options, timers);
+            failures.started(cause -> timer.execute(() -> engine.fail(cause)));
+            Throwable failure = failures.first();
+            if (!initialised || failure != null) {
+                throw new IOException("the Raft node failed to start", failure);
+            }
+            started = true;
+            changes.start();
+            watchForRemoval();
+        } finally {
+            if (!started) {
+                engine.stop();
+                stopThreads();
+            }
+        }
+        LOG.info("{} started as {}, members {}", config.self().name(), self, membership.members());
+    }
+
+    private void listen(PeerTransport peers) throws IOException {
+        peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
+        peers.handle(PeerKinds.BARRIER, (from, question, reply) -> barriers.handleReadIndexRequest(question, reply));
+        peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> handleLeaderRequest(question, reply));
+        peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);
+        peers.addListener(announcingListener(peers));
+        peers.addListener(new LeaderFailureDetector(
+                config.self().id(), leadership, membership, peers, backoff, timer, config.electionTimeout()));
+        snapshotSender.serve(peers);
+        SnapshotReceiver snapshotReceiver =
+                Objects.requireNonNull(receiver, "the snapshot receiver must exist if there is a transport");
+        snapshotReceiver.deleteLeftovers(snapshotSenderThread);
+        NettyRpcServer rpc = new NettyRpcServer(peers, RPC_THREADS, votingPolicy(), snapshotReceiver);
+        rpc.acceptEntriesWhile(replica::hasRoom);
+        server = rpc;
+        peers.start();
+        rpc.init(null);
+    }
+
+    /**
+     * Creates the rules that restrict this member's votes beyond SOFAJRaft's. In particular, the member denies all
+     * votes until it knows a Raft configuration, because SOFAJRaft would otherwise vote for any candidate.
+     */
+    private VotingPolicy votingPolicy() {
+        return new VotingPolicy() {
+            @Override
+            public boolean mayVoteFor(long lastTerm, long lastIndex) {
+                return membership.known() && lostTailPolicy.mayVoteFor(lastTerm, lastIndex);
+            }
+
+            @Override
+            public boolean mayStand() {
+                return lostTailPolicy.mayStand();
+            }
+
+            @Override
+            public boolean leads() {
+                return engine.leadsNow();
+            }
+
+            @Override
+            public boolean grantsPreVoteToUnknown(long candidateId, long lastTerm, long lastIndex) {
+                return leadership.view().leaderId() == 0
+                        && !membership.isNewestVoter(candidateId)
+                        && log.endsBefore(lastTerm, lastIndex);
+            }
+        };
+    }
+
+    /** Stops this member if it was removed from the cluster. It learns that from its own log or from a peer. */
+    private void watchForRemoval() {
+        if (membership.selfRemoved()) {
+            removed("the removal is recorded in its Raft log");
+        } else if (transport != null) {
+            transport.addListener(new PeerListener() {
+                @Override
+                public void removed(long byMemberId) {
+                    RaftMember.this.removed("reported by member " + MemberIds.text(byMemberId));
+                }
+            });
+        }
+    }
+
+    private void removed(String how) {
+        failures.fatal(new RemovedFromClusterException(
+                "member " + config.self().name() + " was removed from its cluster: " + how));
+    }
+
+    private PeerListener announcingListener(PeerTransport peers) {
+        return new PeerListener() {
+            @Override
+            public void connected(long memberId) {
+                peers.send(
+                        memberId,
+                        PeerKinds.ANNOUNCE_ADDRESS,
+                        membership.registry().announcement(config.self()));
+            }
+        };
+    }
+
+    private void announced(long from, byte[] announcement, PeerReply reply) {
+        try {
+            membership.announced(from, announcement);
+        } catch (IOException e) {
+            LOG.debug("cannot decode the address announcement from member {}", MemberIds.text(from), e);
+        }
+    }
+
+    private void leadershipChanged(Leadership.View view) {
+        backoff.leading(view.leading());
+        backoff.leader(view.leaderId() != 0);
+        barriers.leadershipChanged();
+        transfers.leadershipChanged(view);
+    }
+
+    CompletableFuture<byte[]> askLeader(byte[] request) {
+        Leadership.View view = leadership.view();
+        if (view.leading()) {
+            return replica.answer(request);
+        }
+        if (view.leaderId() == 0 || transport == null) {
+            return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
+        }
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        transport
+                .call(view.leaderId(), PeerKinds.LEADER_REQUEST, request, config.forwardTimeout())
+                .whenComplete((bytes, error) -> {
+                    if (error != null) {
+                        result.completeExceptionally(PeerResponse.reason(error));
+                        return;
+                    }
+                    PeerResponse response = PeerResponse.decode(bytes);
+                    if (response.outcome() == PeerResponse.Outcome.DONE) {
+                        result.complete(response.value());
+                    } else {
+                        result.completeExceptionally(response.reason());
+                    }
+                });
+        return result;
+    }
+
+    /** Downloads and installs the leader's snapshot; see {@link io.quorlite.replication.Replication#fetchDatabase}. */
+    CompletableFuture<Void> fetchDatabase(long leastIndex, Replication.Installation installation) {
+        Leadership.View view = leadership.view();
+        if (receiver == null || view.leading() || view.leaderId() == 0) {
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Kind.NO_LEADER, "cannot download a snapshot: no other member is known to be the leader"));
+        }
+        byte[] members = membership.registry().encoded();
+        return receiver.fetch(new SnapshotUri(view.leaderId(), new byte[0], members), leastIndex, installation);
+    }
+
+    private void handleLeaderRequest(byte[] request, PeerReply reply) {
+        if (!leadership.view().leading()) {
+            reply.send(PeerResponse.failed(new ReplicationException(Kind.NOT_LEADER, "not the leader")));
+            return;
+        }
+        replica.answer(request)
+                .whenComplete((response, error) ->
+                        reply.send(error == null ? encodeIfFits(response) : PeerResponse.failed(error)));
+    }
+
+    /**
+     * Encodes the leader's response to a forwarded request, or a {@code TOO_LARGE} error if it exceeds the size limit
+     * for messages between members. The transport's generic error would make the caller retry.
+     */
+    private byte[] encodeIfFits(byte[] response) {
+        byte[] done = PeerResponse.done(response);
+        return transport == null || done.length <= transport.config().payloadBytesMax()
+                ? done
+                : PeerResponse.failed(new ReplicationException(
+                        Kind.TOO_LARGE,
+                        "the response of " + response.length
+                                + " bytes exceeds the size limit for messages between members"));
+    }
+
+    ReplicationStatus status() {
+        Leadership.View view = leadership.view();
+        long committed = 0;
+        long last = 0;
+        ReplicationStatus.Role role = role(node.getNodeState(), view);
+        if (role != ReplicationStatus.Role.STOPPED) {
+            try {
+                committed = node.getLastCommittedIndex();
+                last = node.getLastLogIndex();
+            } catch (IllegalStateException e) {
+                role = ReplicationStatus.Role.STOPPED; // the node stopped after its state was read
+            }
+        }
+        return new ReplicationStatus(config.self().id(), role, view.term(), view.leaderId(), committed, last);
+    }
+
+    /**
+     * Maps SOFAJRaft's state to a role. Reports {@code LEADER} only if {@code view} agrees, so that role, leader and
+     * term are consistent.
+     */
+    private ReplicationStatus.Role role(State state, Leadership.View view) {
+        if (failed()) {
+            return ReplicationStatus.Role.STOPPED;
+        }
+        return switch (state) {
+            case STATE_LEADER, STATE_TRANSFERRING ->
+                view.leading() ? ReplicationStatus.Role.LEADER : ReplicationStatus.Role.FOLLOWER;
+            case STATE_CANDIDATE -> ReplicationStatus.Role.CANDIDATE;
+            case STATE_FOLLOWER ->
+                membership.current().getLearners().contains(self)
+                        ? ReplicationStatus.Role.LEARNER
+                        : ReplicationStatus.Role.FOLLOWER;
+            default -> ReplicationStatus.Role.STOPPED;
+        };
+    }
+
+    @Nullable PeerTransport transport() {
+        return transport;
+    }
+
+    boolean failed() {
+        return failures.failed();
+    }
+
+    Proposals proposals() {
+        return proposals;
+    }
+
+    ReadBarriers barriers() {
+        return barriers;
+    }
+
+    List<MemberProgress> progress() {
+        return progress.of(membership.members());
+    }
+
+    ReplicationCounts counts() {
+        List<PeerCounts> peers = transport == null
+                ? List.of()
+                : transport.counts(membership.members().stream()
+                        .map(Member::id)
+                        .filter(id -> id != config.self().id())
+                        .toList());
+        long entries = log.getLastLogIndex() - log.getFirstLogIndex() + 1;
+        return new ReplicationCounts(syncs, Math.max(0, entries), snapshots.isHeld(), peers);
+    }
+
+    /** Returns the SOFAJRaft node, for tests that simulate an interrupted membership change. */
+    Node node() {
+        return node;
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    Snapshots snapshots() {
+        return snapshots;
+    }
+
+    MemberChanges changes() {
+        return changes;
+    }
+
+    LeadershipTransfers transfers() {
+        return transfers;
+    }
+
+    void close() {
+        transferLeadershipBeforeStop();
+        engine.stop();
+        stopThreads();
+        LOG.info("{} stopped", config.self().name());
+    }
+
+    /**
+     * Transfers leadership before shutdown, which takes milliseconds instead of an election timeout. Retries, because a
+     * membership change may be in progress or the target may stop responding, and gives up after a second, when an
+     * election is no slower.
+     */
+    private void transferLeadershipBeforeStop() {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
+        String obstacle = "";
+        try {
+            while (node.isLeader() && membership.current().size() > 1) {
+                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+                if (leftMillis <= 0) {
+                    LOG.info(
+                            "{} is stopping without transferring leadership: {}",
+                            config.self().name(),
+                            obstacle);
+                    return;
+                }
+                try {
+                    transfers.transfer(0).get(leftMillis, TimeUnit.MILLISECONDS);
+                    return;
+                } catch (ExecutionException | TimeoutException e) {
+                    obstacle = String.valueOf(e.getMessage());
+                }
+                TimeUnit.MILLISECONDS.sleep(TRANSFER_PAUSE_MILLIS);
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("{} stopped during the leadership transfer", config.self().name(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void stopThreads() {
+        if (receiver != null) {
+            receiver.close();
+        }
+        if (server != null) {
+            server.shutdown();
+        }
+        if (transport != null) {
+            transport.close();
+        }
+        membership.registry().close();
+        for (ScheduledThreadPoolExecutor each :
+                List.of(timer, snapshotWorker, snapshotSenderThread, snapshotCreatorThread, memberWorker)) {
+            each.shutdown();
+        }
+    }
+}

@@ -1,0 +1,432 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.log.LogOptions;
+import io.quorlite.internal.raft.log.SegmentedLogStorage;
+import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.MemberRegistry;
+import io.quorlite.internal.raft.snapshot.SnapshotRecord;
+import io.quorlite.internal.raft.snapshot.SnapshotStagingFile;
+import io.quorlite.internal.raft.state.FatalFailures;
+import io.quorlite.internal.raft.state.ObservedLogStorage;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.internal.raft.transport.AddressBook;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.raft.transport.PeerTransportConfig;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.replication.CorruptLogException;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberChange;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.ProposalListener;
+import io.quorlite.replication.Replica;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationCounts;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.sofajraft.conf.Configuration;
+import io.quorlite.sofajraft.conf.ConfigurationEntry;
+import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated log, implemented with SOFAJRaft and our own stores and transport. Thread-safe. For settings and
+ * safety checks, see {@link EngineOptions}, {@link ReplicaStateMachine}, {@link Proposals} and
+ * {@link ReadBarriers}. It uses these files, in the directories that {@link RaftConfig} names:
+ *
+ * <pre>
+ * directory/log       log segments
+ * directory/vote      term and vote
+ * directory/snapshot  {@link SnapshotRecord}
+ * directory/members   {@link MemberRegistry}
+ * staging             snapshots in transit; outgoing ones are deleted at startup
+ * </pre>
+ */
+public final class RaftReplication implements Replication {
+    /**
+     * The default size limit in bytes for one message (frame) between members. It is raised if the largest allowed log
+     * entry needs more.
+     */
+    private static final int FRAME_BYTES = 16 << 20;
+
+    /**
+     * The bytes that a message between members needs in addition to its largest log entry: for smaller entries batched
+     * before that entry, and for SOFAJRaft's own fields.
+     */
+    private static final int FRAME_OVERHEAD_BYTES = 1 << 20;
+
+    private static final long OUTBOUND_BYTES = 64L << 20;
+
+    private final RaftConfig config;
+    private final PeerTransportConfig transportConfig;
+    private final RaftEnvironment environment;
+    private volatile @Nullable RaftMember member;
+    private @Nullable Replica replica;
+    private boolean closed;
+
+    public RaftReplication(RaftConfig config) {
+        this(config, transport(config));
+    }
+
+    private static PeerTransportConfig transport(RaftConfig config) {
+        int frameBytes = Math.max(FRAME_BYTES, config.entryBytesMax() + FRAME_OVERHEAD_BYTES);
+        PeerTransportConfig.Builder transport = PeerTransportConfig.builder(
+                        config.clusterId(), config.self().id(), config.listen())
+                .frameBytesMax(frameBytes)
+                .outboundBytesMax(Math.max(OUTBOUND_BYTES, 2L * frameBytes));
+        RaftConfig.Security security = config.security();
+        return security == null
+                ? transport.build()
+                : transport.tls(security.identity(), security.check()).build();
+    }
+
+    /**
+     * Creates an instance with custom transport settings.
+     *
+     * @param transportConfig the settings of the peer connections; unused if the member is not networked
+     */
+    RaftReplication(RaftConfig config, PeerTransportConfig transportConfig) {
+        this(config, transportConfig, RaftEnvironment.REAL);
+    }
+
+    /** Creates an instance on a simulated disk and network, for fault injection. */
+    RaftReplication(RaftConfig config, RaftEnvironment environment) {
+        this(config, transport(config), environment);
+    }
+
+    private RaftReplication(RaftConfig config, PeerTransportConfig transportConfig, RaftEnvironment environment) {
+        if (transportConfig.memberId() != config.self().id() || transportConfig.clusterId() != config.clusterId()) {
+            throw new IllegalArgumentException("the transport configuration belongs to another member or cluster");
+        }
+        this.config = config;
+        this.transportConfig = transportConfig;
+        this.environment = environment;
+    }
+
+    @Override
+    public synchronized void start(Replica replica) throws IOException {
+        if (member != null || closed) {
+            throw new IllegalStateException("Raft replication has already been started or closed");
+        }
+        prepareDirectories();
+        member = begin(replica);
+        this.replica = replica;
+    }
+
+    private RaftMember begin(Replica replica) throws IOException {
+        FatalFailures failures = new FatalFailures(replica, config.self().name());
+        SnapshotMeta record = SnapshotRecord.read(config.directory().resolve("snapshot"));
+        long recordIndex = record == null ? 0 : record.getLastIncludedIndex();
+        VoteStore votes = VoteStore.open(environment.disk(), config.directory().resolve("vote"), failures::fatal);
+        SegmentedLogStorage segments = null;
+        boolean opened = false;
+        try {
+            segments = SegmentedLogStorage.open(
+                    environment.disk(), config.directory().resolve("log"), logOptions(), failures::fatal);
+            boolean alone = !config.networked() || isOnlyVoter(segments.recoveredConfiguration(), record);
+            requireMatchingLog(replica, segments.getLastLogIndex(), recordIndex, votes.getTerm(), alone);
+            AddressBook book = new AddressBook();
+            MemberRegistry registry = MemberRegistry.open(
+                    config.directory().resolve("members"), book, config.self(), config.initialMembers());
+            PeerTransport transport = config.networked()
+                    ? environment.transports().create(transportConfig, book, registry::removed)
+                    : null;
+            RaftMember starting = new RaftMember(
+                    config,
+                    replica,
+                    failures,
+                    votes,
+                    new ObservedLogStorage(segments, recordIndex, replica.appliedIndex(), replica.completeIndex()),
+                    segments.syncs(),
+                    record,
+                    registry,
+                    transport,
+                    initialConfiguration());
+            starting.start(environment.timers());
+            opened = true;
+            return starting;
+        } finally {
+            if (!opened) {
+                votes.shutdown();
+                if (segments != null) {
+                    segments.shutdown();
+                }
+            }
+        }
+    }
+
+    private void prepareDirectories() throws IOException {
+        Files.createDirectories(config.directory());
+        Files.createDirectories(config.staging());
+        // an interrupted snapshot download resumes from this file
+        deleteAllBut(SnapshotStagingFile.NAME, config.staging());
+        Path former = config.directory().resolve("staging"); // the staging directory of release 0.1
+        if (Files.isDirectory(former) && !Files.isSameFile(former, config.staging())) {
+            deleteAllBut("", former);
+            Files.delete(former);
+        }
+        DurableFile.syncDirectory(config.directory());
+    }
+
+    private static void deleteAllBut(String kept, Path folder) throws IOException {
+        try (Stream<Path> leftovers = Files.list(folder)) {
+            for (Path leftover : leftovers.toList()) {
+                if (!leftover.endsWith(kept)) {
+                    Files.delete(leftover);
+                }
+            }
+        }
+    }
+
+    private LogOptions logOptions() {
+        return LogOptions.DEFAULT.withSegmentBytes((int) Math.min(config.logSegmentBytes(), 1 << 30));
+    }
+
+    /**
+     * Checks that the database and the log belong together. Fails if the database lacks entries that the log has
+     * compacted, or if the log has lost entries and possibly votes. A member with other voters may have applied
+     * slightly more than its own log holds (see {@link LostLogTailPolicy}); a sole voter never has.
+     */
+    private void requireMatchingLog(Replica replica, long lastIndex, long recordIndex, long term, boolean alone)
+            throws CorruptLogException {
+        long applied = replica.appliedIndex();
+        if (applied < recordIndex) {
+            throw new CorruptLogException(
+                    "the database has applied index " + applied + ", but the Raft log is compacted up to index "
+                            + recordIndex + ": the database was replaced or lost; rebuild this member from its peers");
+        }
+        boolean lostVotes = config.networked() && term == 0;
+        if (applied > 0 && (lostVotes || (alone && applied > Math.max(lastIndex, recordIndex)))) {
+            throw new CorruptLogException(
+                    "the database has applied index " + applied + ", but the Raft log ends at index " + lastIndex
+                            + " in term " + term + ": the log was replaced or lost; "
+                            + (alone
+                                    ? "no other voter has a copy of it. To continue with the data in the database, run:"
+                                            + " node-agent recover force-single"
+                                    : "rebuild this member from its peers"));
+        }
+    }
+
+    /** Returns whether this member is the only voter in its newest configuration. */
+    private boolean isOnlyVoter(@Nullable ConfigurationEntry logged, @Nullable SnapshotMeta record) {
+        Configuration newest = logged != null
+                ? logged.getConf()
+                : record != null ? ReplicaStateMachine.membersOf(record) : initialConfiguration();
+        boolean joint =
+                logged != null ? !logged.getOldConf().isEmpty() : record != null && record.getOldPeersCount() > 0;
+        return !joint
+                && newest.listPeers().equals(List.of(PeerIds.of(config.self().id())));
+    }
+
+    private Configuration initialConfiguration() {
+        Configuration initial = new Configuration();
+        for (Member each : config.initialMembers()) {
+            if (each.learner()) {
+                initial.addLearner(PeerIds.of(each.id()));
+            } else {
+                initial.addPeer(PeerIds.of(each.id()));
+            }
+        }
+        return initial;
+    }
+
+    @Override
+    public void propose(byte[] entry, ProposalListener listener) {
+        if (entry.length == 0 || MemberRegistry.isEntry(entry)) {
+            throw new IllegalArgumentException(
+                    "cannot propose an empty entry or a member registry entry: both are reserved for the Raft layer");
+        }
+        RaftMember running = member;
+        if (running == null || running.failed()) {
+            listener.refused(stopped());
+        } else if (entry.length > config.entryBytesMax()) {
+            listener.refused(new ReplicationException(
+                    Kind.TOO_LARGE,
+                    "the log entry has " + entry.length + " bytes, which exceeds the limit of "
+                            + config.entryBytesMax()));
+        } else {
+            running.proposals().propose(entry, listener);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> readBarrier() {
+        RaftMember running = member;
+        return running == null || running.failed()
+                ? CompletableFuture.failedFuture(stopped())
+                : running.barriers().barrier();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> askLeader(byte[] question) {
+        RaftMember running = member;
+        return running == null || running.failed()
+                ? CompletableFuture.failedFuture(stopped())
+                : running.askLeader(question);
+    }
+
+    @Override
+    public ReplicationStatus status() {
+        RaftMember running = member;
+        return running == null
+                ? new ReplicationStatus(config.self().id(), ReplicationStatus.Role.STOPPED, 0, 0, 0, 0)
+                : running.status();
+    }
+
+    @Override
+    public List<Member> members() {
+        RaftMember running = member;
+        return running == null ? config.initialMembers() : running.membership().members();
+    }
+
+    @Override
+    public List<Member> formerMembers() {
+        RaftMember running = member;
+        return running == null ? List.of() : running.membership().registry().former();
+    }
+
+    @Override
+    public List<MemberProgress> progress() {
+        RaftMember running = member;
+        return running == null || running.failed() ? List.of() : running.progress();
+    }
+
+    @Override
+    public ReplicationCounts counts() {
+        RaftMember running = member;
+        return running == null ? ReplicationCounts.NONE : running.counts();
+    }
+
+    @Override
+    public boolean announce() {
+        RaftMember running = member;
+        if (!config.networked() || running == null || running.failed()) {
+            return !config.networked();
+        }
+        boolean replicated = running.membership().registry().isReplicated(config.self());
+        if (!replicated) {
+            running.proposals().propose(MemberRegistry.entryOf(config.self()), IGNORE_OUTCOME);
+        }
+        return replicated;
+    }
+
+    @Override
+    public CompletableFuture<Void> compactLog() {
+        RaftMember running = member;
+        return running == null
+                ? CompletableFuture.failedFuture(stopped())
+                : running.snapshots().compact();
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(long memberId) {
+        RaftMember running = member;
+        return running == null
+                ? CompletableFuture.failedFuture(stopped())
+                : running.transfers().transfer(memberId);
+    }
+
+    @Override
+    public Set<Long> reach(Collection<Member> joiningMembers) {
+        RaftMember running = member;
+        return running == null || running.failed()
+                ? Set.of()
+                : running.membership().reach(joiningMembers);
+    }
+
+    @Override
+    public CompletableFuture<Void> changeMember(MemberChange change) {
+        RaftMember running = member;
+        if (running == null) {
+            return CompletableFuture.failedFuture(stopped());
+        }
+        if (!config.networked()) {
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Kind.MEMBERSHIP, "cannot change the membership: this member was started without a peer address"));
+        }
+        return running.changes().change(change);
+    }
+
+    @Override
+    public boolean canFetchDatabase() {
+        return config.networked()
+                && members().stream()
+                        .anyMatch(member -> !member.learner()
+                                && member.id() != config.self().id());
+    }
+
+    @Override
+    public CompletableFuture<Void> fetchDatabase(long leastIndex, Installation installation) {
+        RaftMember running = member;
+        return running == null || running.failed()
+                ? CompletableFuture.failedFuture(stopped())
+                : running.fetchDatabase(leastIndex, installation);
+    }
+
+    /** Stops the Raft node, runs {@code meanwhile}, and starts a new node. Until then, calls go to the stopped node. */
+    @Override
+    public synchronized void restart(Runnable meanwhile) throws IOException {
+        RaftMember running = member;
+        Replica currentReplica = replica;
+        if (closed || running == null || currentReplica == null) {
+            throw new IOException("cannot restart the Raft node: it is not running");
+        }
+        running.close();
+        meanwhile.run();
+        member = begin(currentReplica);
+    }
+
+    @Override
+    public int entryBytesMax() {
+        return config.entryBytesMax();
+    }
+
+    @Override
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        RaftMember running = member;
+        member = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    /** A listener that ignores the outcome, for proposals that are repeated until they are seen to be committed. */
+    private static final ProposalListener IGNORE_OUTCOME = new ProposalListener() {
+        @Override
+        public void sent(long term) {}
+
+        @Override
+        public void refused(ReplicationException reason) {}
+
+        @Override
+        public void unknown(ReplicationException reason) {}
+    };
+
+    /** Returns the running member, for white-box tests. */
+    @Nullable RaftMember member() {
+        return member;
+    }
+
+    /** Returns the transport, for tests that break connections. */
+    @Nullable PeerTransport transport() {
+        RaftMember running = member;
+        return running == null ? null : running.transport();
+    }
+
+    private static ReplicationException stopped() {
+        return new ReplicationException(Kind.STOPPED, "the Raft node is not running");
+    }
+}

@@ -1,0 +1,254 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.log.Disk;
+import io.quorlite.internal.raft.log.LogOptions;
+import io.quorlite.internal.raft.log.ReadOnlyDisk;
+import io.quorlite.internal.raft.log.SegmentedLogStorage;
+import io.quorlite.internal.raft.log.VoteStore;
+import io.quorlite.internal.raft.membership.MemberRegistry;
+import io.quorlite.internal.raft.snapshot.SnapshotRecord;
+import io.quorlite.internal.raft.transport.AddressBook;
+import io.quorlite.replication.Member;
+import io.quorlite.sofajraft.conf.Configuration;
+import io.quorlite.sofajraft.conf.ConfigurationEntry;
+import io.quorlite.sofajraft.conf.ConfigurationManager;
+import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
+import io.quorlite.sofajraft.entity.LogEntry;
+import io.quorlite.sofajraft.entity.LogId;
+import io.quorlite.sofajraft.entity.PeerId;
+import io.quorlite.sofajraft.entity.RaftOutter.SnapshotMeta;
+import io.quorlite.sofajraft.entity.codec.v2.LogEntryV2CodecFactory;
+import io.quorlite.sofajraft.option.LogStorageOptions;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Offline access to the Raft directory of a stopped member. The caller must have exclusive access to the directory. */
+public final class StoppedMember {
+    private final Path directory;
+    private final Member self;
+    private final List<Member> initialMembers;
+
+    /**
+     * Creates offline access to the Raft files in {@code directory}.
+     *
+     * @param self this member, with the ID used in its log and registry
+     */
+    public StoppedMember(Path directory, Member self, List<Member> initialMembers) {
+        this.directory = directory;
+        this.self = self;
+        this.initialMembers = List.copyOf(initialMembers);
+    }
+
+    /**
+     * The state of a stopped member's log.
+     *
+     * @param term the newest term that the member has seen
+     * @param lastTerm the term of the last entry
+     * @param committedIndex the highest index known to be committed; later entries may be committed too
+     * @param members the newest configuration in the log, committed or not
+     */
+    public record Position(long term, long lastTerm, long lastIndex, long committedIndex, List<Member> members) {
+        public Position {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
+     * Returns the last log index that the Raft snapshot metadata in {@code file} includes, or 0 if the file does not
+     * exist.
+     */
+    public static long recordIndex(Path file) throws IOException {
+        SnapshotMeta found = SnapshotRecord.read(file);
+        return found == null ? 0 : found.getLastIncludedIndex();
+    }
+
+    /** Returns the first index of the log. Read-only. */
+    public long firstIndex() throws IOException {
+        try (Opened opened = openReadOnly()) {
+            return opened.log.getFirstLogIndex();
+        }
+    }
+
+    /** Receives log entries. */
+    @FunctionalInterface
+    public interface EntryReader {
+        void read(long index, long term, byte[] data) throws IOException;
+    }
+
+    /**
+     * Passes the state machine's log entries after {@code index} to {@code reader}. Skips the Raft layer's own entries:
+     * empty ones, configurations and member list updates. Read-only.
+     */
+    public void read(long index, EntryReader reader) throws IOException {
+        try (Opened opened = openReadOnly()) {
+            long last = opened.log.getLastLogIndex();
+            for (long each = Math.max(index + 1, opened.log.getFirstLogIndex()); each <= last; each++) {
+                LogEntry entry = opened.log.getEntry(each);
+                if (entry == null) {
+                    throw new IOException("the Raft log in " + directory + " has no entry at index " + each);
+                }
+                ByteBuffer data = entry.getData();
+                if (entry.getType() == EntryType.ENTRY_TYPE_DATA && data != null && data.hasRemaining()) {
+                    byte[] bytes = new byte[data.remaining()];
+                    data.duplicate().get(bytes);
+                    if (!MemberRegistry.isEntry(bytes)) {
+                        reader.read(each, entry.getId().getTerm(), bytes);
+                    }
+                }
+            }
+        }
+    }
+
+    private Opened openReadOnly() throws IOException {
+        Disk disk = new ReadOnlyDisk();
+        return new Opened(
+                disk,
+                SegmentedLogStorage.open(
+                        disk, directory.resolve("log"), LogOptions.DEFAULT, Runnable::run, () -> 1, failed -> {}));
+    }
+
+    /** Returns whether the log directory exists. */
+    public boolean hasLog() {
+        return Files.isDirectory(directory.resolve("log"));
+    }
+
+    /** Returns the state of the log. Read-only. */
+    public Position position() throws IOException {
+        try (Opened opened = openReadOnly()) {
+            return new Position(
+                    opened.votes.getTerm(),
+                    opened.lastTerm(),
+                    opened.log.getLastLogIndex(),
+                    opened.recordIndex(),
+                    opened.members());
+        }
+    }
+
+    /**
+     * Makes this member the only member of its cluster. In a new term, appends a configuration with only this member,
+     * and an entry that marks all others as removed. Existing entries are kept, and are committed when the member
+     * starts. Can be repeated after a crash.
+     *
+     * @param appliedIndex the database's durable applied index; if the log ends before it, as a leader's log may, the
+     *     log is reset to start after that index
+     */
+    public void becomeSurvivor(long appliedIndex, long appliedTerm) throws IOException {
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        try (Opened opened = new Opened(
+                Disk.local(), SegmentedLogStorage.open(directory.resolve("log"), LogOptions.DEFAULT, failure::set))) {
+            long term = Math.max(Math.max(opened.votes.getTerm(), opened.lastTerm()), appliedTerm) + 1;
+            require(opened.votes.setTermAndVotedFor(term, PeerIds.of(self.id())), failure);
+            if (appliedIndex > opened.log.getLastLogIndex()) {
+                SnapshotRecord.write(directory.resolve("snapshot"), record(appliedIndex, appliedTerm));
+                require(opened.log.reset(appliedIndex + 1), failure);
+            }
+            MemberRegistry registry = registry();
+            byte[] removal = registry.entryOfSurvivor(self);
+            long next = opened.log.getLastLogIndex() + 1;
+            require(opened.log.appendEntries(List.of(alone(next, term), data(next + 1, term, removal))) == 2, failure);
+            registry.applyEntry(removal);
+        }
+    }
+
+    private static void require(boolean done, AtomicReference<@Nullable Throwable> failure) throws IOException {
+        if (!done) {
+            throw new IOException("cannot write the Raft log or the vote file", failure.get());
+        }
+    }
+
+    private SnapshotMeta record(long index, long term) {
+        return SnapshotMeta.newBuilder()
+                .setLastIncludedIndex(index)
+                .setLastIncludedTerm(term)
+                .addPeers(PeerIds.of(self.id()).toString())
+                .build();
+    }
+
+    private LogEntry alone(long index, long term) {
+        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
+        entry.setId(new LogId(index, term));
+        entry.setPeers(List.of(PeerIds.of(self.id())));
+        return entry;
+    }
+
+    private static LogEntry data(long index, long term, byte[] data) {
+        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+        entry.setId(new LogId(index, term));
+        entry.setData(ByteBuffer.wrap(data));
+        return entry;
+    }
+
+    private MemberRegistry registry() throws IOException {
+        return MemberRegistry.open(directory.resolve("members"), new AddressBook(), self, initialMembers);
+    }
+
+    /** A stopped member's opened Raft files: its log, its term and vote, and its snapshot metadata. */
+    private final class Opened implements AutoCloseable {
+        final SegmentedLogStorage log;
+        final VoteStore votes;
+        final @Nullable SnapshotMeta record;
+
+        Opened(Disk disk, SegmentedLogStorage log) throws IOException {
+            this.log = log;
+            try {
+                this.record = SnapshotRecord.read(directory.resolve("snapshot"));
+                this.votes = VoteStore.open(disk, directory.resolve("vote"), failed -> {});
+            } catch (IOException | RuntimeException e) {
+                log.shutdown();
+                throw e;
+            }
+        }
+
+        long recordIndex() {
+            return record == null ? 0 : record.getLastIncludedIndex();
+        }
+
+        @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm, but ours is cheap
+        long lastTerm() {
+            long last = log.getLastLogIndex();
+            long term = log.getTerm(last);
+            return term == 0 && record != null && last == recordIndex() ? record.getLastIncludedTerm() : term;
+        }
+
+        List<Member> members() throws IOException {
+            ConfigurationManager found = new ConfigurationManager();
+            LogStorageOptions options = new LogStorageOptions();
+            options.setGroupId("stopped");
+            options.setConfigurationManager(found);
+            options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
+            if (!log.init(options)) {
+                throw new IOException("cannot read the Raft log in " + directory);
+            }
+            ConfigurationEntry newest = found.getLastConfiguration();
+            if (!newest.isEmpty()) {
+                return named(newest.getConf());
+            }
+            return record == null ? initialMembers : named(ReplicaStateMachine.membersOf(record));
+        }
+
+        private List<Member> named(Configuration configuration) throws IOException {
+            MemberRegistry registry = registry();
+            List<Member> named = new ArrayList<>();
+            for (PeerId voter : configuration.listPeers()) {
+                named.add(registry.member(PeerIds.memberId(voter), false));
+            }
+            for (PeerId learner : configuration.listLearners()) {
+                named.add(registry.member(PeerIds.memberId(learner), true));
+            }
+            return named;
+        }
+
+        @Override
+        public void close() {
+            log.shutdown();
+            votes.shutdown();
+        }
+    }
+}

@@ -1,0 +1,380 @@
+package io.quorlite.internal.raft.membership;
+
+import io.quorlite.internal.raft.state.Crc;
+import io.quorlite.internal.raft.transport.AddressBook;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.replication.CorruptLogException;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names, addresses and {@link MembershipState} of members; SOFAJRaft's configuration holds only their IDs. The
+ * registry is stored in a file, replicated through log entries private to this package, and sent with each
+ * snapshot. Thread-safe.
+ *
+ * <pre>
+ * list            version = 2 (4) | count (4)
+ *                 | per member: id (8) name (UTF) host (UTF) port (4) URL count (4) URLs (UTF) standing (1)
+ *                 version 1 has no standing
+ * file "members"  list | CRC-32C of the list (4)
+ * log entry       FE 'M' 'B' 'R' | list
+ * </pre>
+ */
+public final class MemberRegistry {
+    private static final byte[] ENTRY_MAGIC = {(byte) 0xFE, 'M', 'B', 'R'};
+    private static final int VERSION = 2;
+    private static final int VERSION_WITHOUT_STATE = 1;
+    private static final int CRC_BYTES = 4;
+    private static final int LIST_MAX = 10_000;
+    private static final int REMOVED_ANNOUNCED_MAX = 1_000;
+    private static final PeerAddress UNKNOWN_ADDRESS = new PeerAddress("unknown", 0);
+
+    /** One member's name, addresses and lifecycle state in the registry. */
+    private record Known(Member member, MembershipState state) {}
+
+    private final Path file;
+    private final AddressBook book;
+    private final TreeMap<Long, Known> known = new TreeMap<>();
+    /**
+     * The members' names and addresses as received through the Raft log or a snapshot, by ID. Excludes data that comes
+     * only from the local configuration.
+     */
+    private final TreeMap<Long, Member> replicated = new TreeMap<>();
+    /**
+     * The IDs of members that a peer reported as removed when it connected. The log entry of the removal may arrive
+     * much later.
+     */
+    private final Set<Long> reportedRemoved = new HashSet<>();
+
+    private boolean closed;
+
+    private MemberRegistry(Path file, AddressBook book) {
+        this.file = file;
+        this.book = book;
+    }
+
+    /**
+     * Reads the registry file. Its entries override the {@code configured} initial members, and {@code self} overrides
+     * both, because a member knows its own address best.
+     */
+    public static MemberRegistry open(Path file, AddressBook book, Member self, Collection<Member> configured)
+            throws IOException {
+        MemberRegistry registry = new MemberRegistry(file, book);
+        registry.put(configured.stream()
+                .map(member -> new Known(withoutRole(member), MembershipState.KNOWN))
+                .toList());
+        if (Files.exists(file)) {
+            byte[] bytes = Files.readAllBytes(file);
+            int length = bytes.length - CRC_BYTES;
+            if (length < 0 || intAt(bytes, length) != Crc.of(bytes, 0, length)) {
+                throw new CorruptLogException(
+                        "the member list in " + file + " is corrupt: its checksum does not match");
+            }
+            registry.put(decode(Arrays.copyOf(bytes, length)));
+        }
+        registry.put(List.of(new Known(withoutRole(self), MembershipState.KNOWN)));
+        return registry;
+    }
+
+    public static boolean isEntry(byte[] data) {
+        return data.length >= ENTRY_MAGIC.length
+                && Arrays.equals(data, 0, ENTRY_MAGIC.length, ENTRY_MAGIC, 0, ENTRY_MAGIC.length);
+    }
+
+    /**
+     * Creates a log entry that lists all known members plus the joining member {@code newcomer}, which learns the other
+     * members' addresses from it.
+     */
+    public synchronized byte[] entryWith(Member joiningMember) {
+        TreeMap<Long, Known> all = new TreeMap<>(known);
+        all.put(joiningMember.id(), new Known(withoutRole(joiningMember), state(joiningMember.id())));
+        return entry(all.values());
+    }
+
+    /**
+     * Creates a log entry that updates the name and addresses of {@code member} only, so that it cannot overwrite newer
+     * data of other members.
+     */
+    public static byte[] entryOf(Member member) {
+        return entry(List.of(new Known(withoutRole(member), MembershipState.KNOWN)));
+    }
+
+    /**
+     * Creates a log entry that changes a member's state. It omits the address, because the member may have announced a
+     * newer one.
+     */
+    public synchronized byte[] entryOf(long id, MembershipState state) {
+        Member found = member(id, false);
+        return entry(List.of(new Known(new Member(id, found.name(), UNKNOWN_ADDRESS, false), state)));
+    }
+
+    /** Creates a log entry that marks all members except {@code self} as removed, for forcing a single-node cluster. */
+    public synchronized byte[] entryOfSurvivor(Member self) {
+        List<Known> all = new ArrayList<>();
+        all.add(new Known(withoutRole(self), MembershipState.KNOWN));
+        for (Known each : known.values()) {
+            if (each.member().id() != self.id()) {
+                all.add(new Known(each.member(), MembershipState.REMOVED));
+            }
+        }
+        return entry(all);
+    }
+
+    /**
+     * Encodes the message that {@code member} sends on a new peer connection: its own address, and the list of removed
+     * members. The list keeps a peer that is replaying old configurations from connecting to removed members.
+     */
+    public synchronized byte[] announcement(Member member) {
+        List<Known> announced = new ArrayList<>();
+        announced.add(new Known(withoutRole(member), MembershipState.KNOWN));
+        former().stream()
+                .limit(REMOVED_ANNOUNCED_MAX)
+                .map(each ->
+                        new Known(new Member(each.id(), each.name(), UNKNOWN_ADDRESS, false), MembershipState.REMOVED))
+                .forEach(announced::add);
+        return encode(announced);
+    }
+
+    /**
+     * Handles the message that a peer sends on a new connection, with its address and the members that it knows to be
+     * removed. This is how a leader learns the new address of a member that it cannot reach. The message affects only
+     * connections; the stored registry changes only through the Raft log.
+     */
+    public synchronized void announced(long id, byte[] announcement) throws IOException {
+        for (Known each : decode(announcement)) {
+            long announcedId = each.member().id();
+            if (each.state() == MembershipState.REMOVED) {
+                reportedRemoved.add(announcedId);
+                book.remove(announcedId);
+            } else if (announcedId == id && known.containsKey(id) && !isGone(id)) {
+                book.put(id, each.member().peerAddress());
+            }
+        }
+    }
+
+    /**
+     * Returns whether the member was removed, according to the log or to a peer, so that no connection to it is needed.
+     */
+    public synchronized boolean isGone(long id) {
+        return removed(id) || reportedRemoved.contains(id);
+    }
+
+    /** Makes a joining member's address known to the peer transport, before the Raft log mentions that member. */
+    public void addJoiningMember(Member joiningMember) {
+        book.put(joiningMember.id(), joiningMember.peerAddress());
+    }
+
+    /** Returns whether {@code member}'s current name and addresses have been replicated to all members. */
+    public synchronized boolean isReplicated(Member member) {
+        return withoutRole(member).equals(replicated.get(member.id()));
+    }
+
+    private static byte[] entry(Collection<Known> members) {
+        byte[] list = encode(members);
+        byte[] entry = Arrays.copyOf(ENTRY_MAGIC, ENTRY_MAGIC.length + list.length);
+        System.arraycopy(list, 0, entry, ENTRY_MAGIC.length, list.length);
+        return entry;
+    }
+
+    public void applyEntry(byte[] entry) throws IOException {
+        merge(Arrays.copyOfRange(entry, ENTRY_MAGIC.length, entry.length));
+    }
+
+    /** Merges an encoded member list into the registry and stores the result durably. */
+    public synchronized void merge(byte[] list) throws IOException {
+        List<Known> received = decode(list);
+        for (Known each : received) {
+            if (!each.member().peerAddress().equals(UNKNOWN_ADDRESS)) {
+                replicated.put(each.member().id(), each.member());
+            }
+        }
+        if (put(received)) {
+            save();
+        }
+    }
+
+    /**
+     * Stops all further writes to the registry file, because another process may own the data directory from now on.
+     */
+    public synchronized void close() {
+        closed = true;
+    }
+
+    private void save() throws IOException {
+        if (closed) {
+            return;
+        }
+        byte[] all = encode(known.values());
+        byte[] bytes = Arrays.copyOf(all, all.length + CRC_BYTES);
+        int crc = Crc.of(all, 0, all.length);
+        for (int i = 0; i < CRC_BYTES; i++) {
+            bytes[all.length + i] = (byte) (crc >>> (8 * (CRC_BYTES - 1 - i)));
+        }
+        DurableFile.replace(file, bytes);
+    }
+
+    public synchronized byte[] encoded() {
+        return encode(known.values());
+    }
+
+    /** Returns the member with this ID and the given role. An unknown member has its hexadecimal ID as its name. */
+    public synchronized Member member(long id, boolean learner) {
+        Member found = find(id);
+        return found == null
+                ? new Member(id, Long.toHexString(id), UNKNOWN_ADDRESS, learner)
+                : new Member(id, found.name(), found.peerAddress(), learner, found.clientUrls());
+    }
+
+    public synchronized @Nullable Member find(long id) {
+        Known found = known.get(id);
+        return found == null ? null : found.member();
+    }
+
+    /**
+     * Returns the lifecycle state of a member ID. Returns the initial state, {@code KNOWN}, for an ID that is not in
+     * the registry.
+     */
+    public synchronized MembershipState state(long id) {
+        Known found = known.get(id);
+        return found == null ? MembershipState.KNOWN : found.state();
+    }
+
+    public boolean removed(long id) {
+        return state(id) == MembershipState.REMOVED;
+    }
+
+    /** Returns the IDs of the members in the given state. */
+    synchronized List<Long> with(MembershipState state) {
+        return known.values().stream()
+                .filter(each -> each.state() == state)
+                .map(each -> each.member().id())
+                .toList();
+    }
+
+    /** Returns the removed members, with their last names and addresses. */
+    public synchronized List<Member> former() {
+        return known.values().stream()
+                .filter(each -> each.state() == MembershipState.REMOVED)
+                .map(Known::member)
+                .toList();
+    }
+
+    private synchronized boolean put(Collection<Known> received) {
+        boolean changed = false;
+        for (Known each : received) {
+            long id = each.member().id();
+            Known before = known.get(id);
+            Known now = before == null ? each : merged(before, each);
+            changed |= !now.equals(before);
+            known.put(id, now);
+            if (isGone(id)) {
+                book.remove(id);
+            } else if (!now.member().peerAddress().equals(UNKNOWN_ADDRESS)) {
+                book.put(id, now.member().peerAddress());
+            }
+        }
+        return changed;
+    }
+
+    private static Known merged(Known before, Known received) {
+        Member now = received.member().peerAddress().equals(UNKNOWN_ADDRESS) ? before.member() : received.member();
+        if (now.clientUrls().isEmpty()) { // an update without client URLs keeps the known ones
+            now = new Member(
+                    now.id(),
+                    now.name(),
+                    now.peerAddress(),
+                    false,
+                    before.member().clientUrls());
+        }
+        return new Known(now, before.state().max(received.state()));
+    }
+
+    private static Member withoutRole(Member member) {
+        return new Member(member.id(), member.name(), member.peerAddress(), false, member.clientUrls());
+    }
+
+    private static byte[] encode(Collection<Known> members) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(VERSION);
+            out.writeInt(members.size());
+            for (Known each : members) {
+                Member member = each.member();
+                out.writeLong(member.id());
+                out.writeUTF(member.name());
+                out.writeUTF(member.peerAddress().host());
+                out.writeInt(member.peerAddress().port());
+                out.writeInt(member.clientUrls().size());
+                for (String url : member.clientUrls()) {
+                    out.writeUTF(url);
+                }
+                out.writeByte(each.state().ordinal());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static List<Known> decode(byte[] list) throws IOException {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(list))) {
+            int version = in.readInt();
+            if (version != VERSION && version != VERSION_WITHOUT_STATE) {
+                throw new CorruptLogException("the member list has the unsupported format version " + version
+                        + "; this release supports versions up to " + VERSION);
+            }
+            int count = count(in);
+            List<Known> members = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                Member member = new Member(
+                        in.readLong(), in.readUTF(), new PeerAddress(in.readUTF(), in.readInt()), false, readUrls(in));
+                members.add(new Known(
+                        member, version == VERSION ? MembershipState.of(in.readByte()) : MembershipState.KNOWN));
+            }
+            return members;
+        } catch (IllegalArgumentException e) {
+            throw new CorruptLogException("the member list is malformed: " + e.getMessage());
+        }
+    }
+
+    private static List<String> readUrls(DataInputStream in) throws IOException {
+        int count = count(in);
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            urls.add(in.readUTF());
+        }
+        return urls;
+    }
+
+    private static int count(DataInputStream in) throws IOException {
+        int count = in.readInt();
+        if (count < 0 || count > LIST_MAX) {
+            throw new CorruptLogException("the member list has an invalid number of members or addresses: " + count);
+        }
+        return count;
+    }
+
+    private static int intAt(byte[] bytes, int offset) {
+        int value = 0;
+        for (int i = 0; i < CRC_BYTES; i++) {
+            value = value << 8 | bytes[offset + i] & 0xFF;
+        }
+        return value;
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorlite.internal.raft.snapshot;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+
+/**
+ * Hashes of a snapshot file's 64 KiB blocks, which let two members find the blocks they have in common and transfer
+ * only the rest. A hash is the first 16 bytes of the SHA-256. CRCs would be unsafe: if two different blocks had the
+ * same CRC, the final CRC check of the whole file would pass too.
+ */
+final class BlockHashes {
+    static final int BLOCK_BYTES = 1 << 16;
+    static final int BYTES = 16;
+
+    private BlockHashes() {}
+
+    static int count(long bytes) {
+        return Math.toIntExact((bytes + BLOCK_BYTES - 1) / BLOCK_BYTES);
+    }
+
+    /**
+     * Returns the concatenated hashes of all blocks from {@code offset} to {@code end}. The last block may be short.
+     */
+    static byte[] of(FileChannel channel, long offset, long end) throws IOException {
+        byte[] all = new byte[count(end - offset) * BYTES];
+        for (int block = 0; block * BYTES < all.length; block++) {
+            long at = offset + (long) block * BLOCK_BYTES;
+            byte[] hash = hash(channel, at, (int) Math.min(BLOCK_BYTES, end - at));
+            System.arraycopy(hash, 0, all, block * BYTES, BYTES);
+        }
+        return all;
+    }
+
+    /** Returns whether the block at {@code offset} matches the hash at index {@code block} of {@code hashes}. */
+    static boolean equal(FileChannel channel, long offset, int length, byte[] hashes, int block) throws IOException {
+        int from = block * BYTES;
+        return Arrays.equals(hash(channel, offset, length), 0, BYTES, hashes, from, from + BYTES);
+    }
+
+    private static byte[] hash(FileChannel channel, long offset, int length) throws IOException {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(read(channel, offset, length));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is unavailable, although every JDK must provide it", e);
+        }
+    }
+
+    static byte[] read(FileChannel channel, long offset, int length) throws IOException {
+        ByteBuffer data = ByteBuffer.allocate(length);
+        while (data.hasRemaining()) {
+            if (channel.read(data, offset + data.position()) < 0) {
+                throw new IOException("the snapshot file ends before offset " + (offset + length));
+            }
+        }
+        return data.array();
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorlite.internal.raft.snapshot;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Delays Raft log compaction while a follower that is connected or receiving a snapshot has not reached the index of
+ * the last Raft snapshot. Otherwise that follower would need another snapshot, and under load it would never catch up.
+ * The delay is limited by entries, bytes, time and free disk space; at a limit the log is compacted and retention
+ * starts again. SOFAJRaft compacts only up to the previous snapshot, so the log can grow to twice the limits. Confined
+ * to the apply thread.
+ */
+public final class LogRetention {
+    /**
+     * The maximum number of log entries retained for a lagging follower. The log keeps a few bytes in memory per entry,
+     * and scans all entries when it is opened.
+     */
+    static final long ENTRIES_MAX = 2_000_000;
+
+    static final long BYTES_MAX = 2L << 30;
+
+    static final long NANOS_MAX = TimeUnit.HOURS.toNanos(4);
+
+    /** The retained log may use at most 1/{@code FREE_SHARE} of the free disk space. */
+    static final int FREE_SHARE = 2;
+
+    /** Reports whether other members still need old log entries. */
+    public interface FollowerNeeds {
+        /**
+         * Returns whether another member still needs entries at or before {@code index}.
+         *
+         * @param includeDisconnected whether to count a disconnected member that may return shortly
+         */
+        boolean needs(long index, boolean includeDisconnected);
+    }
+
+    private final FollowerNeeds members;
+    private final LongSupplier freeBytes;
+    private final LongSupplier nanoTime;
+    private long retainedSnapshotIndex = -1;
+    private long sinceNanos;
+
+    public LogRetention(FollowerNeeds members, LongSupplier freeBytes, LongSupplier nanoTime) {
+        this.members = members;
+        this.freeBytes = freeBytes;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Returns whether another member, connected or not, still needs log entries at or before the index {@code record}.
+     * May be called from any thread.
+     */
+    boolean isNeeded(long snapshotIndex) {
+        return members.needs(snapshotIndex, true);
+    }
+
+    /**
+     * Returns whether the next Raft snapshot, and with it log compaction, must be delayed for a lagging follower.
+     *
+     * @param snapshotIndex the log index of the last snapshot
+     * @param entries the number of entries applied since that snapshot
+     * @param bytes the size of those entries
+     * @param includeDisconnected whether to wait for a disconnected follower that may return shortly
+     */
+    boolean shouldRetain(long snapshotIndex, long entries, long bytes, boolean includeDisconnected) {
+        if (entries >= ENTRIES_MAX || bytes >= BYTES_MAX || !members.needs(snapshotIndex, includeDisconnected)) {
+            return false;
+        }
+        if (retainedSnapshotIndex != snapshotIndex) {
+            retainedSnapshotIndex = snapshotIndex;
+            sinceNanos = nanoTime.getAsLong();
+        }
+        return nanoTime.getAsLong() - sinceNanos < NANOS_MAX && bytes <= freeBytes.getAsLong() / FREE_SHARE;
+    }
+}

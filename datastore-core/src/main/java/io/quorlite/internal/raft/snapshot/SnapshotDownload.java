@@ -1,0 +1,308 @@
+package io.quorlite.internal.raft.snapshot;
+
+import io.quorlite.internal.raft.membership.MemberRegistry;
+import io.quorlite.internal.raft.state.PeerResponse;
+import io.quorlite.internal.raft.transport.MemberIds;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads another member's snapshot into the staging directory on a dedicated thread. Each chunk is checksummed. The
+ * download resumes after a broken connection, and skips blocks that an earlier download left in the file. Finally the
+ * file is synced, read back and verified.
+ */
+public final class SnapshotDownload {
+    /** The dependencies that all downloads of a member share. */
+    public record Context(PeerTransport transport, MemberRegistry registry, SnapshotStagingFile staged) {}
+
+    /**
+     * A completely downloaded snapshot.
+     *
+     * @param appliedIndex the highest log index that the snapshot is known to contain
+     * @param exact whether the sender reported that index; otherwise the snapshot may contain later entries
+     * @param members the sender's encoded {@link MemberRegistry}; empty if the sender did not report it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Received(Path file, long appliedIndex, boolean exact, byte[] members) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final long PAUSE_MILLIS = 100;
+    /**
+     * The pause after a failed snapshot download. Without it the leader would trigger a new download at once and flood
+     * the log with failures, although a disk problem on either side takes longer to fix.
+     */
+    private static final long FAILURE_PAUSE_MILLIS = 10_000;
+
+    private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+    /**
+     * The time without progress after which a download is aborted if another member has meanwhile offered a snapshot.
+     * Shorter than the normal stall timeout.
+     */
+    private static final long SHORT_STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** Thrown if the download was cancelled, was rejected by the sender, or stalled. */
+    private static final class AbortedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        AbortedException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    private final SnapshotUri offered;
+    private final long source;
+    private final long minIndex;
+    private final Context context;
+    private final Consumer<@Nullable Received> ended;
+    private final Thread thread;
+    private final CompletableFuture<byte[]> cancelled = new CompletableFuture<>();
+    private volatile boolean otherSenderAvailable;
+    private long progressNanos = System.nanoTime();
+    private long receivedBytes;
+    private boolean hashesSupported = true;
+
+    /**
+     * Prepares a snapshot download, which {@link #start} begins.
+     *
+     * @param offered identifies the sender, and carries the members' addresses, which a joining member may not know
+     * @param minIndex the log index that the snapshot must contain
+     * @param ended called on the download thread with the snapshot, or with null on failure
+     */
+    SnapshotDownload(SnapshotUri offered, long minIndex, Context context, Consumer<@Nullable Received> ended) {
+        this.offered = offered;
+        this.source = offered.source();
+        this.minIndex = minIndex;
+        this.context = context;
+        this.ended = ended;
+        this.thread = new Thread(this::run, "raft-copy-" + Long.toHexString(minIndex));
+        this.thread.setDaemon(true);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /**
+     * Records which member most recently offered a snapshot. If that is not the member that this download reads from, a
+     * stalled download is aborted sooner.
+     */
+    void offeredBy(long memberId) {
+        otherSenderAvailable = memberId != source;
+    }
+
+    /**
+     * Makes the download stop soon. Does not interrupt the thread, because an interrupt would close its file channel.
+     */
+    void cancel() {
+        cancelled.complete(new byte[0]);
+    }
+
+    void join(long millis) {
+        try {
+            thread.join(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        Received received = null;
+        try {
+            context.registry().merge(offered.members());
+            received = fetch();
+        } catch (AbortedException e) {
+            LOG.warn("aborted the snapshot download from member {}: {}", MemberIds.text(source), e.getMessage());
+        } catch (IOException | RuntimeException e) {
+            context.staged().resetProgress();
+            LOG.warn("the snapshot download from member {} failed: {}", MemberIds.text(source), e.toString());
+            LOG.debug("stack trace of the failed snapshot download", e);
+            pauseAfterFailure();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            ended.accept(received);
+        }
+    }
+
+    private Received fetch() throws AbortedException, IOException, InterruptedException {
+        SnapshotStagingFile staged = context.staged();
+        while (true) {
+            SnapshotMessages.Opened opened = open();
+            if (!receive(opened)) {
+                continue; // the sender has deleted that snapshot, so open a new one
+            }
+            if (Files.size(staged.file()) != opened.length() || SnapshotSender.crcOf(staged.file()) != opened.crc()) {
+                throw new IOException("the downloaded snapshot has the wrong size or checksum");
+            }
+            context.transport().send(source, SnapshotMessages.DONE, SnapshotMessages.longRequest(opened.snapshotId()));
+            LOG.info(
+                    "downloaded a snapshot from member {}: {} bytes, of which {} were reused from an earlier download",
+                    MemberIds.text(source),
+                    opened.length(),
+                    Math.max(0, opened.length() - receivedBytes));
+            boolean exact = opened.appliedIndex() >= minIndex;
+            return new Received(staged.file(), exact ? opened.appliedIndex() : minIndex, exact, opened.members());
+        }
+    }
+
+    private SnapshotMessages.Opened open() throws AbortedException, InterruptedException {
+        byte[] request = SnapshotMessages.longRequest(minIndex);
+        while (true) {
+            PeerResponse response = request(SnapshotMessages.OPEN, request);
+            if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
+                progressNanos = System.nanoTime(); // the sender creating the snapshot counts as progress
+                if (response.value().length > 0) {
+                    return SnapshotMessages.Opened.decode(response.value());
+                }
+            } else if (response != null) {
+                pause(FAILURE_PAUSE_MILLIS);
+                throw new AbortedException(String.valueOf(response.reason().getMessage()));
+            }
+            pause(PAUSE_MILLIS);
+        }
+    }
+
+    /** Downloads and syncs the whole snapshot. Returns false if the sender has deleted it. */
+    private boolean receive(SnapshotMessages.Opened opened) throws AbortedException, IOException, InterruptedException {
+        long offset = context.staged().begin(source, opened.snapshotId());
+        context.staged().requireFreeSpace(opened.length());
+        context.staged().publishLength(opened.length());
+        try (FileChannel channel = context.staged().open()) {
+            while (offset < opened.length()) {
+                long end = Math.min(opened.length(), offset + SnapshotMessages.HASHED_BYTES_MAX);
+                if (!receive(channel, opened.snapshotId(), offset, end)) {
+                    return false;
+                }
+                offset = end;
+            }
+            context.staged().finish(channel, opened.length());
+        }
+        return true;
+    }
+
+    private boolean receive(FileChannel channel, long snapshotId, long offset, long end)
+            throws AbortedException, IOException, InterruptedException {
+        BitSet presentBlocks = offset < channel.size() ? compare(channel, snapshotId, offset, end) : new BitSet();
+        long at = offset;
+        while (at < end) {
+            int block = (int) ((at - offset) / BlockHashes.BLOCK_BYTES);
+            int next = presentBlocks.get(block) ? presentBlocks.nextClearBit(block) : presentBlocks.nextSetBit(block);
+            long until = next < 0 ? end : Math.min(end, offset + (long) next * BlockHashes.BLOCK_BYTES);
+            if (!presentBlocks.get(block)) {
+                until = Math.min(until, at + SnapshotMessages.CHUNK_BYTES_MAX);
+                if (!fetch(channel, snapshotId, at, (int) (until - at))) {
+                    return false;
+                }
+            }
+            at = until;
+            context.staged().fetchedTo(at);
+        }
+        return true;
+    }
+
+    /**
+     * Returns the blocks of the local file that already match this snapshot. The set is empty if the sender cannot
+     * provide hashes.
+     */
+    private BitSet compare(FileChannel channel, long snapshotId, long offset, long end)
+            throws AbortedException, IOException, InterruptedException {
+        while (hashesSupported) {
+            PeerResponse response = request(
+                    SnapshotMessages.HASHES, SnapshotMessages.rangeRequest(snapshotId, offset, (int) (end - offset)));
+            if (response != null && response.outcome() == PeerResponse.Outcome.DONE) {
+                progressNanos = System.nanoTime();
+                return SnapshotStagingFile.matchingBlocks(channel, offset, end, response.value());
+            }
+            if (response != null) {
+                break; // the snapshot is gone, which the next read will report
+            }
+            if (hashesSupported) {
+                pause(PAUSE_MILLIS);
+            }
+        }
+        return new BitSet();
+    }
+
+    private boolean fetch(FileChannel channel, long snapshotId, long offset, int length)
+            throws AbortedException, IOException, InterruptedException {
+        byte[] request = SnapshotMessages.rangeRequest(snapshotId, offset, length);
+        while (true) {
+            PeerResponse response = request(SnapshotMessages.READ, request);
+            if (response != null && response.outcome() == PeerResponse.Outcome.REFUSED) {
+                return false;
+            }
+            ByteBuffer chunk = response == null || response.outcome() != PeerResponse.Outcome.DONE
+                    ? null
+                    : SnapshotMessages.checkedChunk(response.value());
+            if (chunk != null && chunk.remaining() == length) {
+                SnapshotStagingFile.write(channel, chunk, offset);
+                receivedBytes += length;
+                progressNanos = System.nanoTime();
+                return true;
+            }
+            pause(PAUSE_MILLIS);
+        }
+    }
+
+    /**
+     * Sends a request to the snapshot's sender. Returns null if no response arrived, in which case the request can be
+     * retried.
+     */
+    private @Nullable PeerResponse request(int kind, byte[] request) throws AbortedException, InterruptedException {
+        if (cancelled.isDone()) {
+            throw new AbortedException("cancelled");
+        }
+        long stall = otherSenderAvailable ? SHORT_STALL_NANOS_MAX : STALL_NANOS_MAX;
+        if (System.nanoTime() - progressNanos > stall) {
+            throw new AbortedException("no progress for " + TimeUnit.NANOSECONDS.toSeconds(stall) + " s");
+        }
+        CompletableFuture<byte[]> reply = context.transport().call(source, kind, request, CALL_TIMEOUT);
+        try {
+            CompletableFuture.anyOf(reply, cancelled).get();
+            if (cancelled.isDone()) {
+                throw new AbortedException("cancelled");
+            }
+            return PeerResponse.decode(reply.join());
+        } catch (ExecutionException e) {
+            if (kind == SnapshotMessages.HASHES
+                    && e.getCause() instanceof PeerUnavailableException unavailable
+                    && unavailable.reason() == PeerUnavailableException.Reason.UNHANDLED) {
+                hashesSupported = false; // the sender runs release 0.1
+            }
+            LOG.debug("no response to a snapshot request of kind {}", kind, e);
+            return null;
+        }
+    }
+
+    private void pauseAfterFailure() {
+        try {
+            pause(FAILURE_PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void pause(long millis) throws InterruptedException {
+        try {
+            cancelled.get(millis, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            // The pause is over. The next request checks for cancellation.
+        }
+    }
+}

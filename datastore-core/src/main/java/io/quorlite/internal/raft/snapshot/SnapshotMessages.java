@@ -1,0 +1,100 @@
+package io.quorlite.internal.raft.snapshot;
+
+import io.quorlite.internal.raft.membership.MemberRegistry;
+import io.quorlite.internal.raft.state.Crc;
+import io.quorlite.internal.raft.state.PeerResponse;
+import io.quorlite.internal.raft.transport.PeerKinds;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The RPCs with which a member downloads another member's snapshot. Sizes are in bytes.
+ *
+ * <pre>
+ * OPEN    minimum index (8)                       -> snapshot ID (8) length (8) CRC-32C of the file (4)
+ *                                                    applied index (8) members (rest);
+ *                                                    empty if the snapshot is still being created: retry
+ * READ    snapshot ID (8) offset (8) length (4)   -> CRC-32C of the chunk (4) chunk (rest)
+ * DONE    snapshot ID (8)                         -> empty
+ * HASHES  snapshot ID (8) offset (8) length (4)   -> the {@link BlockHashes} of that range
+ * </pre>
+ *
+ * Responses are wrapped in a {@link PeerResponse}. Release 0.1 neither sends nor reads the applied index and the members,
+ * and does not support HASHES.
+ */
+public final class SnapshotMessages {
+    public static final int OPEN = PeerKinds.SNAPSHOT_FIRST;
+    public static final int READ = PeerKinds.SNAPSHOT_FIRST + 1;
+    static final int DONE = PeerKinds.SNAPSHOT_FIRST + 2;
+    static final int HASHES = PeerKinds.SNAPSHOT_FIRST + 3;
+
+    static final int CHUNK_BYTES_MAX = 1 << 20;
+    /** The maximum number of bytes that the sender hashes for one HASHES request. */
+    static final int HASHED_BYTES_MAX = 16 << 20;
+
+    private static final int CRC_BYTES = 4;
+    private static final int OPENED_BYTES = 20; // the size of an OPEN response in release 0.1
+
+    private SnapshotMessages() {}
+
+    /**
+     * The sender's response to a request to open a snapshot, which describes a snapshot that is ready to be downloaded.
+     *
+     * @param appliedIndex the last log entry in the snapshot; 0 if the sender does not report it
+     * @param members the encoded {@link MemberRegistry} as of that entry or later; empty if the sender does not report
+     *     it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Opened(long snapshotId, long length, int crc, long appliedIndex, byte[] members) {
+        byte[] encode() {
+            return ByteBuffer.allocate(OPENED_BYTES + Long.BYTES + members.length)
+                    .putLong(snapshotId)
+                    .putLong(length)
+                    .putInt(crc)
+                    .putLong(appliedIndex)
+                    .put(members)
+                    .array();
+        }
+
+        static Opened decode(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            long snapshotId = in.getLong();
+            long length = in.getLong();
+            int crc = in.getInt();
+            long appliedIndex = in.hasRemaining() ? in.getLong() : 0;
+            byte[] members = new byte[in.remaining()];
+            in.get(members);
+            return new Opened(snapshotId, length, crc, appliedIndex, members);
+        }
+    }
+
+    /** Encodes a READ or HASHES request for a range of a snapshot. */
+    static byte[] rangeRequest(long snapshotId, long offset, int length) {
+        return ByteBuffer.allocate(20)
+                .putLong(snapshotId)
+                .putLong(offset)
+                .putInt(length)
+                .array();
+    }
+
+    static byte[] longRequest(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+
+    static byte[] chunk(byte[] data) {
+        return ByteBuffer.allocate(CRC_BYTES + data.length)
+                .putInt(Crc.of(data, 0, data.length))
+                .put(data)
+                .array();
+    }
+
+    /** Returns the chunk's data, or null if the checksum does not match. */
+    static @Nullable ByteBuffer checkedChunk(byte[] message) {
+        if (message.length < CRC_BYTES) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.wrap(message);
+        int crc = in.getInt();
+        return crc == Crc.of(message, CRC_BYTES, message.length - CRC_BYTES) ? in : null;
+    }
+}

@@ -1,0 +1,134 @@
+package io.quorlite.internal.raft.state;
+
+import io.quorlite.internal.raft.jraft.PeerIds;
+import io.quorlite.internal.raft.jraft.PeerResponses;
+import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.sofajraft.Node;
+import io.quorlite.sofajraft.entity.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's view of the other members' replication progress. Thread-safe. */
+public final class FollowerProgress {
+    /**
+     * The time without a response after which a follower is considered down, not restarting, so that the log is no
+     * longer retained for it.
+     */
+    private static final long RESTART_MILLIS_MAX = 60_000;
+
+    private final long selfId;
+    private final Node node;
+    private final Leadership leadership;
+    private final @Nullable PeerTransport transport;
+    private final PeerResponses responses;
+    private final long aliveMillis;
+
+    public FollowerProgress(
+            long selfId,
+            Node node,
+            Leadership leadership,
+            @Nullable PeerTransport transport,
+            PeerResponses responses,
+            Duration electionTimeout) {
+        this.selfId = selfId;
+        this.node = node;
+        this.leadership = leadership;
+        this.transport = transport;
+        this.responses = responses;
+        this.aliveMillis = electionTimeout.toMillis(); // long enough for several heartbeats
+    }
+
+    /** Returns the progress of each of {@code members}, or an empty list if this member is not the leader. */
+    public List<MemberProgress> of(List<Member> members) {
+        List<MemberProgress> all = new ArrayList<>();
+        Leadership.View view = leadership.view();
+        if (!view.leading()) {
+            return all;
+        }
+        for (Member member : members) {
+            all.add(member.id() == selfId ? self() : other(member.id(), view.term()));
+        }
+        return all;
+    }
+
+    private MemberProgress self() {
+        try {
+            return new MemberProgress(selfId, node.getLastLogIndex(), 0, false);
+        } catch (IllegalStateException e) {
+            return new MemberProgress(selfId, 0, 0, false); // SOFAJRaft throws this while it is shutting down
+        }
+    }
+
+    private MemberProgress other(long memberId, long term) {
+        PeerResponses.View seen = responses.view(memberId, term);
+        long silentMillis = seen.silentNanos() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : TimeUnit.NANOSECONDS.toMillis(seen.silentNanos());
+        return new MemberProgress(memberId, seen.matchIndex(), silentMillis, seen.sendingSnapshot());
+    }
+
+    /** Returns the highest index up to which the member's log is known to match the leader's. */
+    public long matchIndex(long memberId) {
+        return responses.view(memberId, leadership.view().term()).matchIndex();
+    }
+
+    /** Returns whether the member responded within the last election timeout. */
+    public boolean alive(long memberId) {
+        return memberId == selfId
+                || responses.view(memberId, leadership.view().term()).respondedWithin(aliveMillis);
+    }
+
+    /**
+     * Returns whether a follower that responded within the last minute has a match index below {@code index}. Returns
+     * false if this member is not the leader.
+     *
+     * @param includeDisconnected whether disconnected followers count; if false, they count only if they were sent a snapshot in this
+     *     term
+     */
+    public boolean anyBehind(List<Member> members, long index, boolean includeDisconnected) {
+        Leadership.View view = leadership.view();
+        if (!view.leading()) {
+            return false;
+        }
+        for (Member member : members) {
+            PeerResponses.View seen = responses.view(member.id(), view.term());
+            if (member.id() != selfId
+                    && seen.matchIndex() < index
+                    && seen.respondedWithin(RESTART_MILLIS_MAX)
+                    && (includeDisconnected || seen.snapshotSent() || isConnected(member.id()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isConnected(long memberId) {
+        return transport != null && transport.isConnected(memberId);
+    }
+
+    /** Returns whether the member responded after the {@link System#nanoTime} value {@code nanos}. */
+    public boolean respondedSince(long memberId, long nanos) {
+        return memberId == selfId
+                || responses.view(memberId, leadership.view().term()).silentNanos() < System.nanoTime() - nanos;
+    }
+
+    /** Returns the most up-to-date of the other voters that are responding, or 0 if there is none. */
+    public long successor(Collection<PeerId> voters) {
+        long best = 0;
+        long furthest = -1;
+        for (PeerId voter : voters) {
+            long id = PeerIds.memberId(voter);
+            if (id != selfId && alive(id) && matchIndex(id) > furthest) {
+                best = id;
+                furthest = matchIndex(id);
+            }
+        }
+        return best;
+    }
+}

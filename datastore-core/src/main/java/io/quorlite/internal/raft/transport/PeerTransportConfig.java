@@ -1,0 +1,185 @@
+package io.quorlite.internal.raft.transport;
+
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.tls.CertificateCheck;
+import io.quorlite.tls.TlsIdentity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a {@link PeerTransport}.
+ *
+ * @param listen the listen address; port 0 selects a free port
+ * @param frameBytesMax the maximum size of a frame in either direction, including its header
+ * @param outboundBytesMax the maximum bytes queued per connection; further requests are rejected as overloaded
+ * @param pendingCallsMax the maximum number of requests awaiting a response per connection
+ * @param connectTimeoutMillis the TCP connect timeout
+ * @param handshakeTimeoutMillis the timeout for the TLS handshake and the hello
+ * @param silenceTimeoutMillis the approximate time without data from a peer after which the connection is replaced; an
+ *     idle connection is pinged
+ * @param reconnectDelayMinMillis the backoff after the first failed connection attempt; it doubles with each further
+ *     failure
+ * @param reconnectDelayMaxMillis the maximum backoff between attempts
+ * @param refusedDelayMillis the backoff after a peer rejected us or was not the expected member
+ * @param ioThreads the number of event loop threads
+ * @param tls the mutual TLS settings; null for plain text
+ * @param certificateCheckMillis the interval at which the certificates of open connections are checked again
+ */
+public record PeerTransportConfig(
+        long clusterId,
+        long memberId,
+        PeerAddress listen,
+        int frameBytesMax,
+        long outboundBytesMax,
+        int pendingCallsMax,
+        int connectTimeoutMillis,
+        int handshakeTimeoutMillis,
+        int silenceTimeoutMillis,
+        int reconnectDelayMinMillis,
+        int reconnectDelayMaxMillis,
+        int refusedDelayMillis,
+        int ioThreads,
+        @Nullable PeerTls tls,
+        int certificateCheckMillis) {
+
+    public PeerTransportConfig {
+        if (memberId == 0) {
+            throw new IllegalArgumentException("the member ID must not be 0");
+        }
+        requirePositive("frameBytesMax", frameBytesMax);
+        requirePositive("outboundBytesMax", outboundBytesMax);
+        requirePositive("pendingCallsMax", pendingCallsMax);
+        requirePositive("connectTimeoutMillis", connectTimeoutMillis);
+        requirePositive("handshakeTimeoutMillis", handshakeTimeoutMillis);
+        requirePositive("silenceTimeoutMillis", silenceTimeoutMillis);
+        requirePositive("reconnectDelayMinMillis", reconnectDelayMinMillis);
+        requirePositive("reconnectDelayMaxMillis", reconnectDelayMaxMillis);
+        requirePositive("refusedDelayMillis", refusedDelayMillis);
+        requirePositive("ioThreads", ioThreads);
+        requirePositive("certificateCheckMillis", certificateCheckMillis);
+    }
+
+    /** Returns the maximum payload size of a request or response. */
+    public int payloadBytesMax() {
+        return frameBytesMax - Frame.HEADER_BYTES;
+    }
+
+    /** Returns the default settings, which suit members on one LAN. */
+    public static PeerTransportConfig of(long clusterId, long memberId, PeerAddress listen) {
+        return builder(clusterId, memberId, listen).build();
+    }
+
+    public static Builder builder(long clusterId, long memberId, PeerAddress listen) {
+        return new Builder(clusterId, memberId, listen);
+    }
+
+    private static void requirePositive(String name, long value) {
+        if (value <= 0) {
+            throw new IllegalArgumentException(name + " must be positive: " + value);
+        }
+    }
+
+    /** Builds a configuration from the defaults. Not thread-safe. */
+    public static final class Builder {
+        private final long clusterId;
+        private final long memberId;
+        private final PeerAddress listen;
+        private int frameBytesMax = 16 << 20;
+        private long outboundBytesMax = 64 << 20;
+        private int pendingCallsMax = 65_536;
+        private int connectTimeoutMillis = 500;
+        // A newly started process on a busy machine needs seconds for its first handshake, and a retry is no faster.
+        private int handshakeTimeoutMillis = 8_000;
+        private int silenceTimeoutMillis = 2_000;
+        private int reconnectDelayMinMillis = 20;
+        private int reconnectDelayMaxMillis = 250;
+        private int refusedDelayMillis = 2_000;
+        private int ioThreads = 1;
+        private @Nullable PeerTls tls;
+        private int certificateCheckMillis = 2_000;
+
+        private Builder(long clusterId, long memberId, PeerAddress listen) {
+            this.clusterId = clusterId;
+            this.memberId = memberId;
+            this.listen = listen;
+        }
+
+        public Builder frameBytesMax(int bytes) {
+            frameBytesMax = bytes;
+            return this;
+        }
+
+        public Builder outboundBytesMax(long bytes) {
+            outboundBytesMax = bytes;
+            return this;
+        }
+
+        public Builder pendingCallsMax(int calls) {
+            pendingCallsMax = calls;
+            return this;
+        }
+
+        public Builder connectTimeoutMillis(int millis) {
+            connectTimeoutMillis = millis;
+            return this;
+        }
+
+        public Builder handshakeTimeoutMillis(int millis) {
+            handshakeTimeoutMillis = millis;
+            return this;
+        }
+
+        public Builder silenceTimeoutMillis(int millis) {
+            silenceTimeoutMillis = millis;
+            return this;
+        }
+
+        public Builder reconnectDelayMillis(int min, int max) {
+            reconnectDelayMinMillis = min;
+            reconnectDelayMaxMillis = max;
+            return this;
+        }
+
+        public Builder refusedDelayMillis(int millis) {
+            refusedDelayMillis = millis;
+            return this;
+        }
+
+        public Builder ioThreads(int threads) {
+            ioThreads = threads;
+            return this;
+        }
+
+        /**
+         * Enables mutual TLS. Both arguments are consulted at every handshake, so keys, certificates and CAs may change
+         * at run time.
+         */
+        public Builder tls(TlsIdentity identity, CertificateCheck check) {
+            tls = PeerTls.of(identity, check);
+            return this;
+        }
+
+        public Builder certificateCheckMillis(int millis) {
+            certificateCheckMillis = millis;
+            return this;
+        }
+
+        public PeerTransportConfig build() {
+            return new PeerTransportConfig(
+                    clusterId,
+                    memberId,
+                    listen,
+                    frameBytesMax,
+                    outboundBytesMax,
+                    pendingCallsMax,
+                    connectTimeoutMillis,
+                    handshakeTimeoutMillis,
+                    silenceTimeoutMillis,
+                    reconnectDelayMinMillis,
+                    reconnectDelayMaxMillis,
+                    refusedDelayMillis,
+                    ioThreads,
+                    tls,
+                    certificateCheckMillis);
+        }
+    }
+}

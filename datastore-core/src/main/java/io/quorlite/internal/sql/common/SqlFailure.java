@@ -1,0 +1,112 @@
+package io.quorlite.internal.sql.common;
+
+/**
+ * The failure of an SQL statement or transaction. It has no stack trace, because most failures are routine client
+ * errors.
+ */
+public final class SqlFailure extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** The category of a failure, which tells the client the state of its transaction. */
+    public enum Kind {
+        /** SQLite rejected the statement; {@link #code} has the result code. */
+        STATEMENT,
+        /** A replicated database does not support the statement. The message suggests an alternative. */
+        REFUSED,
+        /** A size or resource limit was exceeded. */
+        TOO_LARGE,
+        /** The transaction was rolled back, and is safe to retry. */
+        CONFLICT,
+        /** The transaction had already been rolled back because an earlier statement failed. */
+        ENDED,
+        /** The transaction may have been committed, or may still be committed later. */
+        OUTCOME_UNKNOWN,
+        /**
+         * An internal signal that the transaction defers constraints, and must be restarted as the only transaction of
+         * a new commit group. Clients never see it.
+         */
+        ALONE,
+        /** The statement was cancelled or timed out. Its transaction remains open. */
+        CANCELLED,
+        /** This member cannot serve the database. */
+        UNAVAILABLE
+    }
+
+    /** SQLite's result code {@code SQLITE_NOMEM}, reported if a statement exceeds a shared memory limit. */
+    static final int NO_MEMORY = 7;
+
+    /** SQLite's result code {@code SQLITE_FULL}, reported if a statement exceeds the limit on temporary files. */
+    static final int NO_SPACE = 13;
+
+    private final Kind kind;
+    private final int code;
+
+    private SqlFailure(Kind kind, int code, String message) {
+        super(message, null, false, false);
+        this.kind = kind;
+        this.code = code;
+    }
+
+    public SqlFailure(Kind kind, String message) {
+        this(kind, 0, message);
+    }
+
+    /**
+     * Returns the failure of a statement that SQLite rejected.
+     *
+     * @param code SQLite's extended result code
+     */
+    public static SqlFailure ofStatement(int code, String message) {
+        return new SqlFailure(Kind.STATEMENT, code, message);
+    }
+
+    /** Returns the failure of a statement that exceeded a limit shared with other clients, and may succeed later. */
+    static SqlFailure ofLimit(int code, String message) {
+        return new SqlFailure(Kind.TOO_LARGE, code, message);
+    }
+
+    public static SqlFailure refused(String message) {
+        return new SqlFailure(Kind.REFUSED, message);
+    }
+
+    public static SqlFailure conflict(String message) {
+        return new SqlFailure(Kind.CONFLICT, message);
+    }
+
+    public static SqlFailure leaderChanged() {
+        return conflict("the leader changed; retry the transaction");
+    }
+
+    public static SqlFailure unknown() {
+        return new SqlFailure(
+                Kind.OUTCOME_UNKNOWN,
+                "the outcome of the transaction is unknown because its replication was not confirmed; it"
+                        + " may have been committed, or may still be committed later");
+    }
+
+    public static SqlFailure databaseClosed() {
+        return new SqlFailure(Kind.UNAVAILABLE, "the database was closed on this member");
+    }
+
+    public static SqlFailure cancelled() {
+        return new SqlFailure(Kind.CANCELLED, "the statement was cancelled or timed out");
+    }
+
+    public static SqlFailure ended() {
+        return new SqlFailure(Kind.ENDED, "a constraint violation rolled back this transaction; begin a new one");
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Returns SQLite's extended result code, or 0 if the failure has none. */
+    public int code() {
+        return code;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

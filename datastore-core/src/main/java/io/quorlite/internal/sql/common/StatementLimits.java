@@ -1,0 +1,160 @@
+package io.quorlite.internal.sql.common;
+
+import java.sql.SQLException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteLimits;
+
+/**
+ * Limits the heap, native memory and temporary files of a client's statement on one SQLite connection, from
+ * {@link #begin} to {@link #end}. Statements from committed log entries are not limited, because a follower must apply
+ * whatever the leader committed.
+ *
+ * <p>Used by the thread that uses the connection, except for the methods that {@link ResourceWatchdog} calls.
+ */
+public final class StatementLimits {
+    /** The maximum size of one value or row, including values that functions compute. */
+    public static final int VALUE_BYTES_MAX = 64 << 20;
+
+    private final SQLiteConnection connection;
+    private SessionMemory.Account account = SessionMemory.unlimited();
+    private int valueBytesMax = VALUE_BYTES_MAX;
+    private volatile LongSupplier tempBytesMax = () -> Long.MAX_VALUE;
+
+    // guarded by this
+    private @Nullable Run run;
+    private boolean recent;
+    private boolean watched;
+    private @Nullable SqlFailure exceeded;
+
+    /** One execution of a statement, compared by identity. */
+    static final class Run {
+        final ProcessUsage.Task task = ProcessUsage.currentTask();
+    }
+
+    public StatementLimits(SQLiteConnection connection) {
+        this.connection = connection;
+    }
+
+    public void setAccount(SessionMemory.Account charged) {
+        account = charged;
+    }
+
+    public SessionMemory.Account account() {
+        return account;
+    }
+
+    /**
+     * Sets the limit on the total size of all SQLite temporary files in this process. Above it, a statement on this
+     * connection that is writing to disk is interrupted.
+     */
+    public void limitTempFiles(LongSupplier bytesMax) {
+        tempBytesMax = bytesMax;
+    }
+
+    long tempBytesMax() {
+        return tempBytesMax.getAsLong();
+    }
+
+    /**
+     * Starts enforcing the limits for one client statement.
+     *
+     * @param valueBytes the maximum size of one value or row in this statement, in bytes
+     */
+    public void begin(int valueBytes) throws SQLException {
+        valueBytesMax = valueBytes;
+        if (valueBytes < VALUE_BYTES_MAX) {
+            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, valueBytes);
+        }
+        boolean wasWatched;
+        synchronized (this) {
+            run = new Run();
+            recent = true;
+            exceeded = null;
+            wasWatched = watched;
+            watched = true;
+        }
+        if (!wasWatched) {
+            ResourceWatchdog.OF_PROCESS.watch(this);
+        }
+    }
+
+    public void end() throws SQLException {
+        synchronized (this) {
+            run = null;
+        }
+        if (valueBytesMax < VALUE_BYTES_MAX) {
+            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
+        }
+    }
+
+    /**
+     * Counts heap that an SQL function is about to allocate against the session's memory limit. Does nothing unless a
+     * client's statement is running, so applying log entries is never limited.
+     */
+    public synchronized void charge(long bytes) throws SqlFailure {
+        try {
+            if (run != null) {
+                account.charge(bytes);
+            }
+        } catch (SessionMemory.LimitException e) {
+            // remember the cause for explain(), since SQLite reports a function's failure only as a generic error
+            exceeded = e.failure();
+            throw e.failure();
+        }
+    }
+
+    /** Releases what {@link #charge} took. */
+    public synchronized void release(long bytes) {
+        if (run != null) {
+            account.settle(account.usedBytes() - bytes);
+        }
+    }
+
+    /**
+     * Translates SQLite's {@code error} for the last statement into a failure that names the exceeded memory, disk or
+     * size limit. Returns null if no limit was involved.
+     */
+    public synchronized @Nullable SqlFailure explain(SqliteError error) {
+        SqlFailure failure = exceeded;
+        exceeded = null;
+        if (failure != null || error.code() != SQLiteErrorCode.SQLITE_TOOBIG.code) {
+            return failure;
+        }
+        return valueBytesMax == VALUE_BYTES_MAX
+                ? error.failure()
+                : SqlFailure.ofStatement(
+                        error.code(),
+                        error.message()
+                                + ": this statement computes so many values at once that each value and row is limited to "
+                                + valueBytesMax + " bytes; split it");
+    }
+
+    /** Returns the running statement; null if there is none. */
+    synchronized @Nullable Run current() {
+        return run;
+    }
+
+    /**
+     * Returns true if no statement has run since the previous call, and then notes that {@link ResourceWatchdog} no
+     * longer monitors this connection.
+     */
+    synchronized boolean unwatchIfIdle() {
+        watched = recent || run != null;
+        recent = false;
+        return !watched;
+    }
+
+    /**
+     * Interrupts the statement {@code target} if it is still running, and records {@code reason} as its failure. SQLite
+     * also aborts the connection's open cursors, which belong to the same client.
+     */
+    synchronized void stop(Run target, SqlFailure reason) throws SQLException {
+        if (run == target) {
+            exceeded = reason;
+            connection.getDatabase().interrupt();
+        }
+    }
+}

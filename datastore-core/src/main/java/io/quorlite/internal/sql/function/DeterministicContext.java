@@ -1,0 +1,77 @@
+package io.quorlite.internal.sql.function;
+
+import io.quorlite.internal.sql.common.SeededRandom;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.StatementLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time and the random numbers that a running statement sees in place of the system's, so that it is deterministic.
+ * {@link SqlFunctions} reads them from here. Belongs to one connection; not thread-safe.
+ */
+public final class DeterministicContext {
+    private long timeMillis;
+    private SeededRandom numbers = new SeededRandom(0);
+    private boolean replicated;
+    private int timeless;
+    private @Nullable StatementLimits limits;
+
+    /** Sets the context for a query that runs only on this member. */
+    public void setForQuery(long timeMillis, SeededRandom numbers) {
+        set(timeMillis, numbers, false, 0);
+    }
+
+    /**
+     * Sets the context for a statement that every member runs.
+     *
+     * @param timeless the functions that must not read the current time in this statement, as a mask of
+     *     {@link TimeFunction#bit}s
+     */
+    public void setForReplicated(long timeMillis, SeededRandom numbers, int timeless) {
+        set(timeMillis, numbers, true, timeless);
+    }
+
+    private void set(long time, SeededRandom random, boolean isReplicated, int clockFreeFunctions) {
+        timeMillis = time;
+        numbers = random;
+        replicated = isReplicated;
+        timeless = clockFreeFunctions;
+    }
+
+    public void setLimits(StatementLimits connectionLimits) {
+        limits = connectionLimits;
+    }
+
+    /**
+     * Counts {@code bytes} of heap, allocated by an SQL function, against the running statement's memory limit; see
+     * {@link StatementLimits#charge}.
+     */
+    void charge(long bytes) throws SqlFailure {
+        if (limits != null) {
+            limits.charge(bytes);
+        }
+    }
+
+    void release(long bytes) {
+        if (limits != null) {
+            limits.release(bytes);
+        }
+    }
+
+    long timeMillis() {
+        return timeMillis;
+    }
+
+    SeededRandom numbers() {
+        return numbers;
+    }
+
+    /** Returns whether every member runs the current statement, so that its results must not depend on this machine. */
+    boolean isReplicated() {
+        return replicated;
+    }
+
+    boolean isTimeless(TimeFunction function) {
+        return (timeless & function.bit()) != 0;
+    }
+}

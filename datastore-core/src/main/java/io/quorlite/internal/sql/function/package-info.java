@@ -1,0 +1,8 @@
+/**
+ * Replacements for the SQLite functions that depend on the clock, on randomness or on the platform, so that a
+ * statement gives the same result on every member.
+ */
+@NullMarked
+package io.quorlite.internal.sql.function;
+
+import org.jspecify.annotations.NullMarked;

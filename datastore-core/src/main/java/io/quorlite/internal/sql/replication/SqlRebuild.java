@@ -1,0 +1,287 @@
+package io.quorlite.internal.sql.replication;
+
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.integrity.ResultVote.Verdict;
+import io.quorlite.internal.kv.read.AppliedIndex;
+import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.sql.common.ResultDifference;
+import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.internal.sql.storage.SqlFile;
+import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.Replication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a corrupt, incomplete or diverged SQL database with the leader's snapshot, while the keys and all other
+ * databases stay available. Also resumes a database that was paused for lack of disk space. A leader with such a
+ * database first transfers leadership. Thread-safe.
+ */
+public final class SqlRebuild implements AutoCloseable {
+    public static final long TICK_MILLIS = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(SqlRebuild.class);
+    private static final long POLL_MILLIS = 200;
+
+    /**
+     * The minimum time between this member's leadership transfers because of an unusable SQL database. The next leader
+     * may have the same problem, and the two must not pass leadership back and forth constantly.
+     */
+    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final String name;
+    private final StoreState state;
+    private final AppliedIndex applied;
+    private final Replication replication;
+    private final SqlDatabases databases;
+    private final DivergenceVotes votes;
+    private final Executor threads;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicLong done = new AtomicLong();
+    private volatile boolean closed;
+    // this and obstacle are used only by the running attempt
+    private long handedOverNanos = System.nanoTime() - HANDOVER_NANOS;
+    private String obstacle = ""; // the last reason logged
+
+    /**
+     * Creates the component that repairs SQL databases.
+     *
+     * @param threads runs the slow repair attempts
+     */
+    public SqlRebuild(
+            String name,
+            StoreState state,
+            AppliedIndex applied,
+            Replication replication,
+            SqlDatabases databases,
+            DivergenceVotes votes,
+            Executor threads) {
+        this.name = name;
+        this.state = state;
+        this.applied = applied;
+        this.replication = replication;
+        this.databases = databases;
+        this.votes = votes;
+        this.threads = threads;
+    }
+
+    /** Returns the number of databases replaced by a snapshot since the member started. */
+    public long done() {
+        return done.get();
+    }
+
+    /**
+     * Advances the votes that decide which member's SQL database has diverged, and starts a repair if a database needs
+     * a snapshot or is paused. Call it every {@link #TICK_MILLIS}. Does not block.
+     */
+    public void tick() {
+        if (state.outOfService() != null) {
+            return; // the key-value database is being rebuilt, and its snapshot replaces all SQL databases too
+        }
+        votes.poll();
+        boolean due =
+                !databases.needingSnapshots().isEmpty() || !databases.paused().isEmpty();
+        if (due && !closed && running.compareAndSet(false, true)) {
+            try {
+                threads.execute(this::run);
+            } catch (RejectedExecutionException e) {
+                running.set(false); // the member is closing
+            }
+        }
+    }
+
+    private void run() {
+        try {
+            attempt();
+            obstacle = "";
+        } catch (InterruptedException e) {
+            log.debug("{} is closing", name);
+        } catch (ExecutionException | IOException | RuntimeException e) {
+            logObstacle(String.valueOf(ExceptionMapper.unwrap(e).getMessage()));
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private void attempt() throws IOException, InterruptedException, ExecutionException {
+        Set<Long> needingSnapshot = new TreeSet<>();
+        for (long id : databases.needingSnapshots()) {
+            if (!canContinue(id)) {
+                needingSnapshot.add(id);
+            }
+        }
+        boolean cannotServe = resumePaused(needingSnapshot)
+                || !needingSnapshot.isEmpty()
+                // also while a divergence vote is undecided, which can take long if a voter is down
+                || !databases.needingSnapshots().isEmpty();
+        if (cannotServe
+                && replication.canFetchDatabase()
+                && replication.status().isLeader()) {
+            transferLeadership();
+            return;
+        }
+        if (needingSnapshot.isEmpty()) {
+            return;
+        }
+        if (!replication.canFetchDatabase()) {
+            throw new IOException(
+                    databases.paused().isEmpty()
+                            ? "there is no other voter to send a snapshot"
+                            : "there is no other voter to send a snapshot; restart this member to replay the missing"
+                                    + " writes from its Raft log");
+        }
+        await(replication.fetchDatabase(applied.get(), copy -> install(copy, needingSnapshot)));
+    }
+
+    /**
+     * Returns false if the SQL database must be replaced by a snapshot now. If its result differs from the leader's,
+     * the voters decide which one diverged: this method returns true while that vote is undecided, and resumes the
+     * database if this member won.
+     */
+    private boolean canContinue(long id) throws IOException {
+        SqlDatabase database = databases.get(id);
+        ResultDifference difference = database == null ? null : database.difference();
+        if (database == null || difference == null) {
+            return false;
+        }
+        Verdict verdict = votes.verdict(id, difference);
+        if (verdict != Verdict.OWN) {
+            return verdict == Verdict.OPEN;
+        }
+        if (!database.hasAllUnapplied()) {
+            // Wait for a new term, because the diverged leader may not know yet that it lost the vote. The next leader
+            // either has the majority's result or refuses to send snapshots.
+            return replication.status().term() <= difference.term();
+        }
+        log.warn(
+                "{} resumes its SQL database {}: the majority of members match its result for commit"
+                        + " group {}, and the leader has diverged",
+                name,
+                Long.toHexString(id),
+                difference.sequence());
+        databases.resumeOverrulingLeader(id, difference);
+        return true;
+    }
+
+    /**
+     * Resumes the SQL databases that were paused for lack of disk space, if space is available again.
+     *
+     * @param needingSnapshot receives the ids of paused databases that discarded unapplied log entries and so need a snapshot
+     * @return whether any database still lacks space
+     */
+    private boolean resumePaused(Set<Long> needingSnapshot) throws IOException {
+        boolean lacksSpace = false;
+        for (long id : databases.paused()) {
+            SqlDatabase database = databases.get(id);
+            if (database == null || !database.isResumeDue()) {
+                lacksSpace = true;
+            } else if (database.hasAllUnapplied()) {
+                log.info("{} resumes its paused SQL database {}", name, Long.toHexString(id));
+                databases.resume(id);
+            } else {
+                needingSnapshot.add(id);
+            }
+        }
+        return lacksSpace;
+    }
+
+    /**
+     * Transfers leadership because this leader cannot serve one of its SQL databases. Voters are tried in id order,
+     * starting after this member, so that two members with unusable replicas cannot alternate forever and skip an
+     * intact third.
+     */
+    private void transferLeadership() throws InterruptedException, ExecutionException {
+        if (System.nanoTime() - handedOverNanos < HANDOVER_NANOS) {
+            return;
+        }
+        handedOverNanos = System.nanoTime();
+        log.warn("{} is transferring leadership because it cannot serve one of its SQL databases", name);
+        ExecutionException lastFailure = null;
+        for (long next : successors(replication.status().memberId(), replication.members())) {
+            try {
+                await(replication.transferLeadership(next));
+                return;
+            } catch (ExecutionException e) {
+                lastFailure = e; // possibly unreachable; try the next
+            }
+        }
+        if (lastFailure != null) {
+            throw lastFailure;
+        }
+    }
+
+    /** Returns the other voters' ids in ascending order, starting after {@code self} and wrapping around. */
+    private static List<Long> successors(long self, List<Member> members) {
+        return members.stream()
+                .filter(member -> !member.learner() && member.id() != self)
+                .map(Member::id)
+                .sorted(Comparator.comparing((Long id) -> id < self).thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    private void install(Path copy, Set<Long> needingSnapshot) throws IOException {
+        Bundle bundle = state.sqlBundleOf(copy);
+        long index = state.appliedIndexOf(copy);
+        for (long id : needingSnapshot) {
+            String part = Long.toHexString(id);
+            if (!bundle.names().contains(part)) {
+                continue; // dropped meanwhile
+            }
+            Path staged = databases.stagingPath(id);
+            try {
+                bundle.extract(copy, part, staged);
+                long commitGroups = SqlFile.verify(staged, Throttle.whileWriting(applied::get));
+                databases.renew(id, staged, index);
+                log.info("{} installed the leader's snapshot of SQL database {} rounds={}", name, part, commitGroups);
+                done.incrementAndGet();
+            } finally {
+                Files.deleteIfExists(staged);
+            }
+        }
+        Files.deleteIfExists(copy);
+    }
+
+    private void logObstacle(String reason) {
+        if (!reason.equals(obstacle)) {
+            obstacle = reason;
+            log.warn("{} cannot install the leader's snapshot of its SQL databases yet: {}", name, reason);
+        }
+    }
+
+    private <T> void await(CompletableFuture<T> future) throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                var unused = future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (TimeoutException e) {
+                if (closed) {
+                    throw new InterruptedException();
+                }
+            }
+        }
+    }
+
+    /** Stops repairing SQL databases, and aborts any wait for a snapshot. Does not block. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorlite.internal.sql.routing;
+
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.kv.read.AppliedBarriers;
+import io.quorlite.internal.sql.common.ReadBarrier;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.storage.EmbeddedNodes;
+import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.internal.sql.storage.SqlDatabases;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.jdbc.session.internal.remote.RemoteSession;
+import io.quorlite.jdbc.session.internal.remote.SqlTransport;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Opens SQL sessions on this member, for its own clients and for clients of followers. Thread-safe. */
+public final class DatabaseSessions implements EmbeddedNodes.Node {
+    private final String node;
+    private final DatabaseCatalog catalog;
+    private final SqlDatabases open;
+    private final AppliedBarriers barriers;
+    private final ScheduledExecutorService timer;
+    private final BooleanSupplier leading;
+    private final BooleanSupplier elected;
+    private final Supplier<SqlTransport> leaders;
+
+    /**
+     * @param node this member's name
+     * @param open this member's replicas of the databases
+     * @param timer cancels statements that time out
+     * @param leading whether this member is the leader, from a recently cached status
+     * @param elected whether this member is the leader right now; more expensive than {@code leading}
+     * @param leaders creates the transports over which sessions forward their calls to the current leader
+     */
+    public DatabaseSessions(
+            String node,
+            DatabaseCatalog catalog,
+            SqlDatabases open,
+            AppliedBarriers barriers,
+            ScheduledExecutorService timer,
+            BooleanSupplier leading,
+            BooleanSupplier elected,
+            Supplier<SqlTransport> leaders) {
+        this.node = node;
+        this.catalog = catalog;
+        this.open = open;
+        this.barriers = barriers;
+        this.timer = timer;
+        this.leading = leading;
+        this.elected = elected;
+        this.leaders = leaders;
+    }
+
+    @Override
+    public String name() {
+        return node;
+    }
+
+    @Override
+    public SessionSource source(String database, boolean create) {
+        DatabaseCatalog.requireName(database);
+        return new NamedDatabase(catalog, this, database, create);
+    }
+
+    /**
+     * Opens a client session on the database. The session forwards writes to the leader if this member is a follower.
+     */
+    public Session session(SqlDatabase database) throws SessionException {
+        String id = Long.toHexString(database.id());
+        return new MemberSession(
+                database.open(barrier(database), elected, timer),
+                () -> new RemoteSession(leaders.get(), id, false),
+                // Use the local session if the database is closed, so that it reports the error. A forwarded client
+                // would retry forever.
+                () -> leading.getAsBoolean() || database.isClosed(),
+                database::isClosed);
+    }
+
+    /**
+     * Returns the source of the SQL sessions that this member, as leader, runs for clients whose calls a follower
+     * forwards. May block.
+     *
+     * @param id the database's id in hex; followers send the id because a name can be reused after a drop
+     */
+    public SessionSource leaderSource(String id) throws SessionException {
+        SqlDatabase known = open.get(Long.parseUnsignedLong(id, 16));
+        if (known == null) { // the database may have just been created
+            try {
+                catalog.sync().get();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new SessionException(Condition.CANCELLED, "interrupted");
+            } catch (ExecutionException e) {
+                throw new SessionException(
+                        Condition.UNREACHABLE,
+                        String.valueOf(ExceptionMapper.of(e).getMessage()));
+            }
+            known = open.get(Long.parseUnsignedLong(id, 16));
+        }
+        if (known == null) {
+            throw new SessionException(Condition.UNREACHABLE, "the database was dropped");
+        }
+        SqlDatabase database = known;
+        return new SessionSource() {
+            @Override
+            public Session open() throws SessionException {
+                return database.open(barrier(database), elected, timer);
+            }
+
+            @Override
+            public String url() {
+                return DatabaseUrl.PREFIX + id;
+            }
+        };
+    }
+
+    /**
+     * Returns a barrier that blocks a read until this member's replica has applied all previously acknowledged writes.
+     */
+    ReadBarrier barrier(SqlDatabase database) {
+        return () -> database.awaitApplied(awaitReadIndex());
+    }
+
+    private long awaitReadIndex() throws SqlFailure {
+        try {
+            return barriers.passIndex().get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SqlFailure.cancelled();
+        } catch (ExecutionException e) {
+            DatastoreException error = ExceptionMapper.of(e);
+            boolean temporary = switch (error.kind()) {
+                case LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
+                default -> false;
+            };
+            throw new SqlFailure(
+                    temporary ? SqlFailure.Kind.CONFLICT : SqlFailure.Kind.UNAVAILABLE,
+                    String.valueOf(error.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorlite.internal.sql.routing;
+
+import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.jdbc.session.internal.remote.SqlTransport;
+import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
+import io.quorlite.replication.Replication;
+import io.quorlite.replication.ReplicationException;
+import io.quorlite.replication.ReplicationStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The transport that sends an SQL session's messages to the current leader, where {@link LeaderSessions} hosts the
+ * session. Thread-safe.
+ */
+public final class LeaderSqlTransport implements SqlTransport {
+    /**
+     * The size limit of an SQL message forwarded to the leader. It exceeds both the size limit of an SQL transaction
+     * and the largest message that a member accepts from a remote client.
+     */
+    private static final int MESSAGE_BYTES_MAX = 10 << 20;
+
+    private final Replication replication;
+    private final long memberId;
+    private final int timeoutMillis;
+
+    /**
+     * @param memberId this member's id
+     * @param timeout the request timeout, which also limits the wait for a new leader
+     */
+    public LeaderSqlTransport(Replication replication, long memberId, Duration timeout) {
+        this.replication = replication;
+        this.memberId = memberId;
+        this.timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(2, timeout.toMillis()));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> send(byte[] message) {
+        if (isStopped()) {
+            return CompletableFuture.failedFuture(new SqlTransportException(false, "this member is closed"));
+        }
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        replication
+                .askLeader(new ForwardedSqlRequest(memberId, message).encode())
+                .whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        reply.complete(response);
+                    } else {
+                        reply.completeExceptionally(transportError(ExceptionMapper.unwrap(failure)));
+                    }
+                });
+        return reply;
+    }
+
+    private boolean isStopped() {
+        return replication.status().role() == ReplicationStatus.Role.STOPPED;
+    }
+
+    private static SqlTransportException transportError(Throwable failure) {
+        boolean notDelivered = failure instanceof ReplicationException refused
+                && switch (refused.kind()) {
+                    case NO_LEADER, NOT_LEADER, OVERLOADED, TOO_LARGE -> true;
+                    case LEADER_CHANGED, TIMEOUT, MEMBERSHIP, STOPPED -> false;
+                };
+        return new SqlTransportException(!notDelivered, "the request to the leader failed: " + failure.getMessage());
+    }
+
+    @Override
+    public int retryMillis() {
+        return isStopped() ? 0 : timeoutMillis;
+    }
+
+    /**
+     * Returns how long the leader may delay its reply while a statement is still running: half the request timeout, so
+     * that the reply arrives before the RPC times out.
+     */
+    @Override
+    public int waitMillis() {
+        return timeoutMillis / 2;
+    }
+
+    @Override
+    public int messageBytesMax() {
+        return MESSAGE_BYTES_MAX;
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,219 @@
+package io.quorlite.internal.sql.routing;
+
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Results.Result;
+import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.SqlText;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's SQL session on any member. On the leader, everything runs locally. On a follower, reads outside a
+ * read-write transaction run locally, and all else is forwarded to a session on the leader, which is opened on demand.
+ */
+final class MemberSession implements Session {
+    private final Session local;
+    private final Supplier<Session> leaders;
+    private final BooleanSupplier leading;
+    private final BooleanSupplier databaseClosed;
+    private volatile @Nullable Session remote;
+    private @Nullable Session lastWriter; // the session that ran the last write
+    /**
+     * Whether this session has forwarded a write to the leader. If so, later requests need extra synchronization to
+     * read their own writes: the local replica may lack that write, and a new leader may lag behind data that the
+     * session read locally.
+     */
+    private boolean wroteRemotely;
+
+    private volatile boolean closed;
+
+    /**
+     * Creates a session that routes each call to the local database or to the leader.
+     *
+     * @param local the session on this member's replica
+     * @param leaders creates a session on the current leader, which connects on first use
+     * @param leading whether this member is the leader
+     * @param databaseClosed whether this member has closed the database, which is permanent
+     */
+    MemberSession(Session local, Supplier<Session> leaders, BooleanSupplier leading, BooleanSupplier databaseClosed) {
+        this.local = local;
+        this.leaders = leaders;
+        this.leading = leading;
+        this.databaseClosed = databaseClosed;
+    }
+
+    private Session remote() {
+        Session open = remote;
+        if (open == null) {
+            open = leaders.get();
+            remote = open;
+            if (closed) { // closed concurrently
+                open.close();
+            }
+        }
+        return open;
+    }
+
+    /** Returns the session, local or remote, that has an open transaction; null if neither has. */
+    private @Nullable Session transactionOwner() {
+        Session open = remote;
+        return local.inTransaction() ? local : open != null && open.inTransaction() ? open : null;
+    }
+
+    @Override
+    public Results execute(Request request) throws SessionException {
+        if (remote == null && leading.getAsBoolean()) { // fast path for the usual case
+            return local.execute(request);
+        }
+        Session target = transactionOwner();
+        if (target != null) {
+            return mapCursors(target, target.execute(request));
+        }
+        if (isReading(request)) {
+            Session reader = lastWriter != null && readsSessionState(request) ? lastWriter : local;
+            return mapCursors(reader, reader.execute(withReadYourWrites(request)));
+        }
+        target = leading.getAsBoolean() ? local : remote();
+        lastWriter = target;
+        wroteRemotely |= target != local;
+        return mapCursors(target, target.execute(withReadYourWrites(request)));
+    }
+
+    private static boolean isReading(Request request) {
+        return request.transaction().readOnly()
+                || SqlText.split(request.sql()).stream().allMatch(SqlText::onlyReads);
+    }
+
+    /**
+     * Returns whether the request queries the last inserted rowid or the count of changed rows. Such a query must run
+     * where the last write ran, locally or on the leader.
+     */
+    private static boolean readsSessionState(Request request) {
+        return SqlText.split(request.sql()).stream().anyMatch(text -> text.asksForRowid() || text.asksForChanges());
+    }
+
+    private Request withReadYourWrites(Request request) {
+        return request.in(withReadYourWrites(request.transaction()));
+    }
+
+    /**
+     * Returns transaction settings that guarantee read-your-writes if this session has written through another member.
+     */
+    private Transaction withReadYourWrites(Transaction transaction) {
+        return wroteRemotely ? transaction.elsewhere() : transaction;
+    }
+
+    // The local session and the leader's session number their cursors independently. To keep the ids distinct, the
+    // leader's are negated.
+
+    private Results mapCursors(Session target, Results results) {
+        return target == local
+                ? results
+                : new Results(
+                        results.all().stream().map(MemberSession::mapCursors).toList());
+    }
+
+    private static Result mapCursors(Result result) {
+        Rows rows = result.rows();
+        return rows == null || rows.first().last()
+                ? result
+                : new Result(
+                        new Rows(rows.columns(), mapCursors(rows.first())), result.changes(), result.insertedRowid());
+    }
+
+    private static Page mapCursors(Page page) {
+        return new Page(page.rows(), -page.cursor()); // the end marker, 0, is unchanged
+    }
+
+    @Override
+    public Page fetch(long cursor, int rows) throws SessionException {
+        return cursor >= 0 ? local.fetch(cursor, rows) : mapCursors(remote().fetch(-cursor, rows));
+    }
+
+    @Override
+    public void discard(long cursor) {
+        if (cursor >= 0) {
+            local.discard(cursor);
+        } else {
+            remote().discard(-cursor);
+        }
+    }
+
+    @Override
+    public Description describe(String sql) throws SessionException {
+        Session target = transactionOwner();
+        return (target == null ? local : target).describe(sql);
+    }
+
+    @Override
+    public void begin(Transaction transaction) throws SessionException {
+        Session target = transactionOwner();
+        if (target != null) {
+            target.begin(transaction); // fails: a transaction is already open
+        } else if (transaction.readOnly() || leading.getAsBoolean()) {
+            local.begin(withReadYourWrites(transaction));
+        } else {
+            wroteRemotely = true;
+            lastWriter = remote();
+            remote().begin(withReadYourWrites(transaction)); // a new leader may not have applied what was read here
+        }
+    }
+
+    @Override
+    public void commit() throws SessionException {
+        Session target = transactionOwner();
+        if (target != null) {
+            target.commit();
+        }
+    }
+
+    @Override
+    public void rollback() throws SessionException {
+        Session target = transactionOwner();
+        if (target != null) {
+            target.rollback();
+        }
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return transactionOwner() != null;
+    }
+
+    @Override
+    public void cancel() {
+        Session open = remote;
+        local.cancel();
+        if (open != null) {
+            open.cancel();
+        }
+    }
+
+    @Override
+    public boolean answers(int timeoutMillis) {
+        Session target = transactionOwner();
+        return (target == null ? local : target).answers(timeoutMillis);
+    }
+
+    @Override
+    public boolean gaveUp() {
+        return databaseClosed.getAsBoolean();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Session open = remote;
+        local.close();
+        if (open != null) {
+            open.close();
+        }
+    }
+}

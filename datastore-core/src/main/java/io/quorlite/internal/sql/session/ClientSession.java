@@ -1,0 +1,497 @@
+package io.quorlite.internal.sql.session;
+
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ReadBarrier;
+import io.quorlite.internal.sql.common.SessionMemory;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.SqlResult;
+import io.quorlite.internal.sql.statement.SqlRows;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Results.Result;
+import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.jdbc.session.internal.SqlText;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JDBC driver's session with a database on this member. A lock admits one operation at a time: a client's call, the
+ * idle timeout's cleanup, or {@link #close}, which cancels a running call.
+ */
+public final class ClientSession implements Session {
+    private static final Set<String> CONTROL = Set.of("BEGIN", "COMMIT", "END", "ROLLBACK");
+    private static final String REQUEST_SAVEPOINT = "quorlite_whole";
+
+    /**
+     * The transaction settings of the query that tests whether a session is still valid. A stale read, so that the
+     * session counts as valid even while there is no leader.
+     */
+    private static final Transaction VALIDITY_CHECK = new Transaction(false, true, ReadLevel.STALE);
+
+    private static final int CANCEL_RETRY_MILLIS = 10;
+
+    private final SqlSession session;
+    private final ReadBarrier barrier;
+    private final StatementTimeout timeout;
+    private final OpenSessions all;
+    private final OpenCursors cursors;
+    private final SessionMemory.Account account;
+    private final ReentrantLock calls = new ReentrantLock(); // guards the non-volatile fields
+    private ReadLevel level = ReadLevel.LINEARIZABLE;
+    private @Nullable SqlFailure pendingAbort; // why the transaction was aborted; reported on the next call
+    private long idleSinceNanos = System.nanoTime();
+    private volatile boolean inTransaction;
+    private volatile boolean ended; // closed by the database
+    private volatile boolean closed; // closed by the client
+
+    private ClientSession(
+            Function<ReadBarrier, SqlSession> sessions,
+            ReadBarrier barrier,
+            ScheduledExecutorService timer,
+            OpenSessions openSessions) {
+        this.barrier = barrier;
+        this.all = openSessions;
+        this.session = sessions.apply(this::awaitLevel);
+        this.timeout = new StatementTimeout(timer, session::cancel);
+        this.cursors = new OpenCursors(session::read);
+        this.account = openSessions.memory().open();
+        session.setAccount(account);
+    }
+
+    /**
+     * Opens a session and registers it in {@code all}.
+     *
+     * @param sessions creates the underlying {@link SqlSession}, given the read barrier that it should use
+     * @param barrier blocks a linearizable read until this member has applied the leader's commit index
+     * @param timer schedules statement timeouts and idle checks
+     * @param openSessions the registry that holds the session until it is closed
+     */
+    public static ClientSession open(
+            Function<ReadBarrier, SqlSession> sessions,
+            ReadBarrier barrier,
+            ScheduledExecutorService timer,
+            OpenSessions openSessions)
+            throws SessionException {
+        ClientSession opened = new ClientSession(sessions, barrier, timer, openSessions);
+        try {
+            openSessions.add(opened, timer);
+        } catch (SqlFailure closed) {
+            throw exception(closed);
+        }
+        return opened;
+    }
+
+    /**
+     * Before a linearizable read, waits until this member has applied all writes committed so far. Other read levels do
+     * not wait, and still see the session's own writes: this member applies a write before acknowledging it.
+     */
+    private void awaitLevel() throws SqlFailure {
+        if (level == ReadLevel.LINEARIZABLE) {
+            barrier.await();
+        }
+    }
+
+    /** An operation that runs under the session's lock. */
+    private interface Call<T> {
+        T run() throws SqlFailure, SessionException;
+    }
+
+    private <T> T call(int timeoutMillis, Call<T> call) throws SessionException {
+        calls.lock();
+        try {
+            requireOpen();
+            return timeoutMillis > 0 ? limited(timeoutMillis, call) : call.run();
+        } catch (SqlFailure failure) {
+            throw exception(failure);
+        } finally {
+            inTransaction = session.inTransaction();
+            if (!inTransaction) {
+                cursors.endOfTransaction();
+            }
+            releaseMemory();
+            idleSinceNanos = System.nanoTime();
+            calls.unlock();
+        }
+    }
+
+    /**
+     * Reduces this session's memory reservation to what its transaction and open cursors still hold. This releases the
+     * memory of result rows that were returned to the client or discarded.
+     */
+    private void releaseMemory() {
+        account.settle(session.heldBytes() + (cursors.isEmpty() ? 0 : cursors.bytes()));
+    }
+
+    private <T> T limited(int timeoutMillis, Call<T> call) throws SqlFailure, SessionException {
+        timeout.begin(timeoutMillis);
+        try {
+            return call.run();
+        } finally {
+            timeout.end();
+        }
+    }
+
+    private void requireOpen() throws SqlFailure, SessionException {
+        if (closed) {
+            throw new SessionException(Condition.CLOSED, "the session is closed");
+        }
+        SqlFailure reason = pendingAbort;
+        if (reason != null) {
+            pendingAbort = null;
+            throw reason;
+        }
+        if (ended) {
+            throw SqlFailure.databaseClosed();
+        }
+    }
+
+    private static SessionException exception(SqlFailure failure) {
+        String message = failure.getMessage();
+        return switch (failure.kind()) {
+            case STATEMENT -> SessionException.ofSqlite(failure.code(), message);
+            case REFUSED -> new SessionException(Condition.REFUSED, message);
+            case TOO_LARGE ->
+                failure.code() == 0
+                        ? new SessionException(Condition.TOO_LARGE, message)
+                        : SessionException.ofSqlite(failure.code(), message);
+            case CONFLICT, ENDED, ALONE -> new SessionException(Condition.CONFLICT, message);
+            case OUTCOME_UNKNOWN -> new SessionException(Condition.OUTCOME_UNKNOWN, message);
+            case CANCELLED -> new SessionException(Condition.CANCELLED, message);
+            case UNAVAILABLE -> new SessionException(Condition.UNREACHABLE, message);
+        };
+    }
+
+    @Override
+    public Results execute(Request request) throws SessionException {
+        List<SqlText> texts = SqlText.split(request.sql());
+        return call(request.timeoutMillis(), () -> {
+            if (inTransaction) {
+                session.setReturnRowids(request.rowids());
+                return isOneStep(texts, request) ? run(texts, request) : inSavepoint(texts, request);
+            }
+            use(request.transaction());
+            session.setBufferResults(texts.size() * request.parameters().size() > 1);
+            try {
+                Results results = isOneStep(texts, request) ? run(texts, request) : inTransaction(texts, request);
+                if (!session.inTransaction()) {
+                    cursors.outliveTransaction();
+                }
+                return results;
+            } finally {
+                session.setBufferResults(false);
+                if (!session.inTransaction()) {
+                    use(Transaction.DEFERRED);
+                }
+            }
+        });
+    }
+
+    private void use(Transaction transaction) {
+        level = transaction.reads();
+        session.setReadOnly(transaction.readOnly());
+        session.setForeignKeysOff(!transaction.foreignKeys());
+    }
+
+    /**
+     * Returns whether a request can run without a transaction or savepoint around it to make it atomic: it executes at
+     * most one statement once, or contains its own BEGIN, COMMIT or ROLLBACK.
+     */
+    private static boolean isOneStep(List<SqlText> texts, Request request) {
+        return texts.size() * request.parameters().size() <= 1
+                || texts.stream().anyMatch(text -> CONTROL.contains(text.verb()));
+    }
+
+    private Results inTransaction(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
+        session.begin(request.transaction().immediate());
+        boolean done = false;
+        try {
+            Results results = run(texts, request);
+            done = true;
+            return results;
+        } finally {
+            if (done) {
+                session.commit();
+            } else {
+                session.rollback();
+            }
+        }
+    }
+
+    private Results inSavepoint(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
+        control("SAVEPOINT " + REQUEST_SAVEPOINT);
+        boolean done = false;
+        try {
+            Results results = run(texts, request);
+            done = true;
+            return results;
+        } finally {
+            if (session.inTransaction()) {
+                endSavepoint(done);
+            }
+        }
+    }
+
+    /**
+     * Releases the savepoint around a multi-statement request, after rolling back to it unless {@code keep} is set. If
+     * that fails, the whole transaction is rolled back so that the request stays atomic.
+     */
+    private void endSavepoint(boolean keep) throws SqlFailure {
+        try {
+            if (!keep) {
+                control("ROLLBACK TO " + REQUEST_SAVEPOINT);
+            }
+            control("RELEASE " + REQUEST_SAVEPOINT);
+        } catch (SqlFailure failure) {
+            session.close();
+            // Report a conflict instead of CANCELLED, which would tell the client that the transaction is still open.
+            throw failure.kind() == SqlFailure.Kind.CANCELLED
+                    ? SqlFailure.conflict(
+                            "the request was cancelled before it completed, and the transaction was rolled back;"
+                                    + " retry the transaction")
+                    : failure;
+        }
+    }
+
+    private void control(String sql) throws SqlFailure {
+        session.execute(sql, List.of(List.of()));
+    }
+
+    private Results run(List<SqlText> texts, Request request) throws SqlFailure, SessionException {
+        if (texts.size() == 1 && request.parameters().size() == 1) {
+            return new Results(
+                    List.of(executeOne(texts.get(0), request.parameters().get(0), request.pageRows())));
+        }
+        List<Result> results = new ArrayList<>();
+        for (@Nullable Object[] values : request.parameters()) {
+            int used = 0;
+            for (SqlText text : texts) {
+                int end = texts.size() == 1
+                        ? values.length
+                        : used + session.describe(text.sql()).parameters();
+                if (end > values.length) {
+                    throw parameters(end, values.length);
+                }
+                results.add(executeOne(text, Arrays.copyOfRange(values, used, end), request.pageRows()));
+                used = end;
+            }
+            if (used < values.length) {
+                throw parameters(used, values.length);
+            }
+        }
+        return new Results(results);
+    }
+
+    private static SessionException parameters(int wanted, int given) {
+        return new SessionException(
+                Condition.PARAMETERS,
+                "wrong number of parameter values: the SQL string needs " + wanted + ", but got " + given);
+    }
+
+    private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows)
+            throws SqlFailure, SessionException {
+        List<SqlValue> parameters = new ArrayList<>(values.length);
+        for (Object value : values) {
+            parameters.add(SqlValue.of(value));
+        }
+        boolean returnsRowids = session.returnsRowids();
+        SqlResult done = session.execute(text.sql(), List.of(parameters)).get(0);
+        SqlRows rows = done.rows();
+        return new Result(
+                rows == null ? null : new Rows(rows.columns(), cursors.open(rows, pageRows, session.inTransaction())),
+                done.changes(),
+                returnsRowids && text.inserts() && done.changes() > 0 ? done.lastRowid() : null);
+    }
+
+    @Override
+    public Description describe(String sql) throws SessionException {
+        List<SqlText> texts = SqlText.split(sql);
+        return texts.isEmpty()
+                ? new Description(0, List.of())
+                : call(0, () -> session.describe(texts.get(0).sql()));
+    }
+
+    @Override
+    public Page fetch(long cursor, int rows) throws SessionException {
+        return call(0, () -> cursors.fetch(cursor, rows));
+    }
+
+    @Override
+    public void discard(long cursor) {
+        calls.lock();
+        try {
+            cursors.discard(cursor);
+            releaseMemory();
+        } finally {
+            calls.unlock();
+        }
+    }
+
+    @Override
+    public void begin(Transaction transaction) throws SessionException {
+        call(0, () -> {
+            use(transaction);
+            session.begin(transaction.immediate() && !transaction.readOnly());
+            return true;
+        });
+    }
+
+    @Override
+    public void commit() throws SessionException {
+        end(session::commit);
+    }
+
+    @Override
+    public void rollback() throws SessionException {
+        calls.lock();
+        try {
+            boolean gone = ended && !closed;
+            if (gone) {
+                // the database is closing, and its own rollback of this session may still be waiting for the lock
+                abort("rolled back");
+                inTransaction = false;
+            }
+            pendingAbort = null; // the client wants a rollback anyway, so report no abort
+            if (!gone) {
+                end(session::rollback);
+            }
+        } finally {
+            calls.unlock();
+        }
+    }
+
+    /** A commit or a rollback. */
+    private interface End {
+        void run() throws SqlFailure;
+    }
+
+    private void end(End end) throws SessionException {
+        call(0, () -> {
+            try {
+                end.run();
+            } finally {
+                use(Transaction.DEFERRED);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return inTransaction;
+    }
+
+    @Override
+    public void cancel() {
+        session.cancel();
+    }
+
+    @Override
+    public boolean answers(int timeoutMillis) {
+        if (closed || ended || inTransaction) {
+            // run no test query in a transaction: if it failed, it would silently abort the transaction
+            return !closed && !ended;
+        }
+        try {
+            execute(new Request("SELECT 1", Request.of("").parameters(), 1, timeoutMillis, VALIDITY_CHECK));
+            return true;
+        } catch (SessionException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether the client has left a transaction or cursor idle for at least {@code nanosMax}. Does not block.
+     */
+    boolean isIdleFor(long nanosMax) {
+        if (!calls.tryLock()) {
+            return false;
+        }
+        try {
+            return System.nanoTime() - idleSinceNanos >= nanosMax && (session.inTransaction() || !cursors.isEmpty());
+        } finally {
+            calls.unlock();
+        }
+    }
+
+    /**
+     * Rolls back the transaction and closes the cursors if they have been idle for at least {@code nanosMax}. May take
+     * long.
+     */
+    void abortIfIdle(long nanosMax) {
+        if (!calls.tryLock()) {
+            return;
+        }
+        try {
+            if (isIdleFor(nanosMax)) {
+                abort("the transaction was idle for too long and was rolled back; retry it");
+            }
+        } finally {
+            calls.unlock();
+        }
+    }
+
+    private void abort(String reason) {
+        if (session.inTransaction()) {
+            pendingAbort = SqlFailure.conflict(reason);
+        }
+        cursors.clear();
+        try {
+            session.close();
+        } catch (SqlFailure e) {
+            // the transaction has ended regardless
+        } finally {
+            releaseMemory();
+        }
+    }
+
+    /** Cancels the running call and rejects further calls, because the database is closing on this member. */
+    void end() {
+        ended = true;
+        cancelAndAbort("the database was closed on this member, and the transaction was rolled back; retry it on"
+                + " another member");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        cancelAndAbort("closed");
+        inTransaction = false;
+        timeout.close();
+        all.remove(this);
+    }
+
+    /** Cancels another thread's running call, if any, then rolls back the transaction and closes the cursors. */
+    private void cancelAndAbort(String reason) {
+        boolean interrupted = false;
+        for (boolean locked = calls.tryLock(); !locked; ) {
+            session.cancel();
+            try {
+                locked = calls.tryLock(CANCEL_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        try {
+            abort(reason);
+        } finally {
+            calls.unlock();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorlite.internal.sql.session;
+
+import io.quorlite.jdbc.session.internal.SqlTokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The savepoint stack of a transaction that was started by {@code SAVEPOINT} instead of {@code BEGIN}. As in SQLite,
+ * such a transaction commits when its outermost savepoint is released. Not thread-safe.
+ */
+final class Savepoints {
+    private static final int TOKENS_MAX = 5; // the longest form is ROLLBACK TRANSACTION TO SAVEPOINT name
+
+    private final List<String> names = new ArrayList<>();
+
+    /**
+     * Records a successful {@code SAVEPOINT}, {@code RELEASE} or {@code ROLLBACK TO}.
+     *
+     * @return whether the outermost savepoint was released, so that the transaction must commit
+     */
+    boolean recordAndIsFinished(String verb, String sql) {
+        List<String> tokens = SqlTokens.first(sql, TOKENS_MAX);
+        String name = SqlTokens.unquoted(tokens.get(tokens.size() - 1)).toLowerCase(Locale.ROOT);
+        if (verb.equals("SAVEPOINT")) {
+            names.add(name);
+            return false;
+        }
+        int at = names.lastIndexOf(name);
+        names.subList(verb.equals("RELEASE") ? at : at + 1, names.size()).clear();
+        return names.isEmpty();
+    }
+}

@@ -1,0 +1,572 @@
+package io.quorlite.internal.sql.session;
+
+import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.CancellableWait;
+import io.quorlite.internal.sql.common.ReadBarrier;
+import io.quorlite.internal.sql.common.SessionMemory;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.SqlReader;
+import io.quorlite.internal.sql.statement.SqlReaders;
+import io.quorlite.internal.sql.statement.SqlResult;
+import io.quorlite.internal.sql.statement.SqlRows;
+import io.quorlite.internal.sql.statement.StatementTraits;
+import io.quorlite.internal.sql.statement.UnreadRows;
+import io.quorlite.internal.sql.write.ClientHistory;
+import io.quorlite.internal.sql.write.LeaderTransactions;
+import io.quorlite.internal.sql.write.ScheduledTransaction;
+import io.quorlite.internal.sql.write.TransactionTranscript;
+import io.quorlite.internal.storage.sqlite.ReadConnection;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.internal.SqlTokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * One client's session with an SQL database on this member. A transaction runs on a read-only SQLite connection until
+ * its first write. It then moves to the shared write connection, after a check that its earlier reads still give the
+ * same results. One thread at a time may use a session, except for {@link #cancel}.
+ */
+public final class SqlSession implements AutoCloseable {
+    /** The first keywords of statements that may be queries. All other statements write or control the transaction. */
+    private static final Set<String> READING = Set.of("SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
+
+    private static final Set<String> SAVEPOINT = Set.of("SAVEPOINT", "RELEASE", "ROLLBACK");
+
+    private static final Set<String> IMMEDIATE = Set.of("IMMEDIATE", "EXCLUSIVE");
+
+    private final SqlReaders readers;
+    private final LeaderTransactions leader;
+    private final ReadBarrier barrier;
+    private final LongSupplier millis;
+    private final LongSupplier seeds;
+
+    private SessionMemory.Account account = SessionMemory.unlimited();
+    private final ClientHistory history = new ClientHistory();
+    private SessionState sessionState = new SessionState(0, 0);
+    private @Nullable TransactionTranscript transcript; // null outside a transaction
+    private @Nullable Savepoints savepoints; // set only if the transaction began with SAVEPOINT
+    private long readSequence = ScheduledTransaction.NO_SEQUENCE;
+    private boolean readOnly;
+    private boolean foreignKeysOff;
+    private boolean bufferResults;
+    // the SQL string last charged to the memory account; repeating it costs nothing more
+    private String chargedSql = "";
+    private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
+    private final List<UnreadRows> unread = new ArrayList<>(); // the open cursors on that read connection
+    private int queries; // counts read-only queries, so that each gets different random numbers
+    private final CancellableWait waits = new CancellableWait();
+    private final Object cancelLock = new Object();
+    private @Nullable SqlReader activeReader; // the reader that cancel() interrupts; guarded by cancelLock
+    private volatile @Nullable ScheduledTransaction turn;
+
+    /**
+     * Creates a session.
+     *
+     * @param barrier awaited before a read takes its snapshot
+     * @param millis the wall clock
+     * @param seeds supplies random seeds that do not repeat
+     */
+    public SqlSession(
+            SqlReaders readers,
+            LeaderTransactions leader,
+            ReadBarrier barrier,
+            LongSupplier millis,
+            LongSupplier seeds) {
+        this.readers = readers;
+        this.leader = leader;
+        this.barrier = barrier;
+        this.millis = millis;
+        this.seeds = seeds;
+    }
+
+    /**
+     * Sets the memory account to which this session charges its statements and results. The caller must release the
+     * unused part after each call, with {@link SessionMemory.Account#settle}.
+     */
+    void setAccount(SessionMemory.Account charged) {
+        account = charged;
+    }
+
+    /** Returns the approximate heap size of the open transaction, in bytes. */
+    long heldBytes() {
+        return transcript == null ? 0 : transcript.heldBytes();
+    }
+
+    public boolean inTransaction() {
+        return transcript != null;
+    }
+
+    /** Sets whether writes are rejected. Must not be called inside a transaction. */
+    void setReadOnly(boolean only) {
+        readOnly = only;
+    }
+
+    /** Sets whether foreign key checks and actions are disabled. Must not be called inside a transaction. */
+    void setForeignKeysOff(boolean without) {
+        foreignKeysOff = without;
+    }
+
+    /**
+     * Sets whether results are buffered completely instead of streamed, as needed if the transaction ends before the
+     * client reads them.
+     */
+    void setBufferResults(boolean buffer) {
+        bufferResults = buffer;
+    }
+
+    /** Sets whether the client receives the rowids that it inserts in the open transaction. The default is true. */
+    void setReturnRowids(boolean returnRowids) {
+        if (transcript != null) {
+            transcript.setReturnRowids(returnRowids);
+        }
+    }
+
+    boolean returnsRowids() {
+        return transcript == null || transcript.returnsRowids();
+    }
+
+    private void requireWritable() throws SqlFailure {
+        if (readOnly) {
+            throw SqlFailure.ofStatement(
+                    SQLiteErrorCode.SQLITE_READONLY.code, "cannot write in a read-only transaction");
+        }
+        waits.run(barrier::awaitWritable);
+    }
+
+    /** Describes a statement's parameters and columns without running it. */
+    Description describe(String sql) throws SqlFailure {
+        ScheduledTransaction writing = turn;
+        if (writing != null) {
+            return leader.describe(writing, sql);
+        }
+        TransactionTranscript open = transcript;
+        if (open != null) {
+            return snapshot(open).reader().describe(sql);
+        }
+        waits.run(barrier::await);
+        ReadConnection<SqlReader> taken = take(new TransactionTranscript(0, sessionState, account));
+        try {
+            return taken.reader().describe(sql);
+        } finally {
+            releaseReader(taken);
+        }
+    }
+
+    /**
+     * Runs a statement once for each parameter set. Outside a transaction, all executions form one transaction.
+     *
+     * @throws SqlFailure if an execution fails; {@link #inTransaction} tells whether the transaction is still open
+     */
+    public List<SqlResult> execute(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        List<String> first = SqlTokens.first(sql, 1);
+        String verb = first.isEmpty() ? "" : first.get(0).toUpperCase(Locale.ROOT);
+        switch (verb) {
+            case "BEGIN" ->
+                begin(SqlTokens.first(sql, 2).stream()
+                        .anyMatch(word -> IMMEDIATE.contains(word.toUpperCase(Locale.ROOT))));
+            case "COMMIT", "END" -> {
+                requireTransaction("commit");
+                commit();
+            }
+            case "ROLLBACK" -> {
+                if (SqlTokens.first(sql, 3).stream().anyMatch("TO"::equalsIgnoreCase)) {
+                    return run(sql, verb, parameterSets);
+                }
+                requireTransaction("rollback");
+                rollback();
+            }
+            default -> {
+                return run(sql, verb, parameterSets);
+            }
+        }
+        return nothing();
+    }
+
+    private void requireTransaction(String end) throws SqlFailure {
+        if (transcript == null) {
+            throw SqlFailure.ofStatement(
+                    SQLiteErrorCode.SQLITE_ERROR.code, "cannot " + end + " - no transaction is active");
+        }
+    }
+
+    private List<SqlResult> nothing() {
+        return List.of(new SqlResult(null, 0, sessionState.lastRowid()));
+    }
+
+    private List<SqlResult> run(String sql, String verb, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        TransactionTranscript open = transcript;
+        if (open == null) {
+            return verb.equals("SAVEPOINT") ? beginWith(sql, parameterSets) : runAutoCommit(sql, verb, parameterSets);
+        }
+        if (!readOnly && !SAVEPOINT.contains(verb)) {
+            chargeStatement(sql, parameterSets);
+        }
+        List<SqlResult> results = run(open, sql, verb, parameterSets);
+        if (savepoints != null && SAVEPOINT.contains(verb) && savepoints.recordAndIsFinished(verb, sql)) {
+            commit();
+        }
+        return results;
+    }
+
+    /**
+     * Charges a statement's memory to the session, because a transaction that may write keeps its statements for
+     * replay.
+     */
+    private void chargeStatement(String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        long bytes = sql.equals(chargedSql) ? 0 : sql.length();
+        for (List<SqlValue> parameters : parameterSets) {
+            for (SqlValue parameter : parameters) {
+                bytes += parameter.bytes();
+            }
+        }
+        try {
+            account.charge(bytes);
+        } catch (SessionMemory.LimitException e) {
+            throw e.failure();
+        }
+        chargedSql = sql;
+    }
+
+    private static boolean mayRead(String verb) {
+        return verb.isEmpty() || READING.contains(verb);
+    }
+
+    private List<SqlResult> beginWith(String savepoint, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        begin(false);
+        savepoints = new Savepoints();
+        boolean done = false;
+        try {
+            List<SqlResult> results = run(savepoint, "SAVEPOINT", parameterSets);
+            done = true;
+            return results;
+        } finally {
+            if (!done) {
+                clearTransaction();
+            }
+        }
+    }
+
+    private List<SqlResult> run(TransactionTranscript open, String sql, String verb, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        try {
+            ScheduledTransaction writing = turn;
+            if (writing == null && snapshot == null && !readOnly && !mayRead(verb) && !SAVEPOINT.contains(verb)) {
+                // a write statement needs no read connection, so go directly to the write connection
+                writing = write(open);
+            }
+            if (writing == null) {
+                SqlReader reader = snapshot(open).reader();
+                StatementTraits traits = reader.traits(sql);
+                switch (traits.role()) {
+                    case NOTHING -> {
+                        return nothing();
+                    }
+                    case QUERY, SAVEPOINT -> {
+                        return read(open, reader, sql, traits, parameterSets);
+                    }
+                    default -> writing = write(open);
+                }
+            }
+            return leader.execute(writing, sql, parameterSets);
+        } catch (SqlFailure failure) {
+            ScheduledTransaction writing = turn;
+            if (writing != null && leader.isOver(writing)) { // a constraint may have rolled it back
+                sessionState = writing.sessionState();
+                clearTransaction();
+            } else if (endsTransaction(failure)) {
+                clearTransaction();
+            }
+            throw failure;
+        }
+    }
+
+    private static boolean endsTransaction(SqlFailure failure) {
+        return switch (failure.kind()) {
+            case CONFLICT, ENDED, OUTCOME_UNKNOWN, UNAVAILABLE -> true;
+            default -> false;
+        };
+    }
+
+    private List<SqlResult> read(
+            TransactionTranscript open,
+            SqlReader reader,
+            String sql,
+            StatementTraits traits,
+            List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        return readOnly && !bufferResults && traits.role() == StatementTraits.Role.QUERY
+                ? query(reader, traits, parameterSets)
+                : ask(open, reader, sql, traits, parameterSets);
+    }
+
+    private List<SqlResult> ask(
+            TransactionTranscript open,
+            SqlReader reader,
+            String sql,
+            StatementTraits traits,
+            List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        List<SqlResult> results = new ArrayList<>(parameterSets.size());
+        for (List<SqlValue> parameters : parameterSets) {
+            results.add(open.executeAndRecord(reader, sql, parameters, millis.getAsLong()));
+            if (traits.role() == StatementTraits.Role.SAVEPOINT) {
+                readSequence =
+                        ScheduledTransaction
+                                .NO_SEQUENCE; // forces a replay, so that the write connection has the savepoint too
+            }
+        }
+        return results;
+    }
+
+    /**
+     * Runs a query in a read-only transaction, and streams its results. Unlike in a read-write transaction, the results
+     * are not recorded, because they never have to be validated later.
+     */
+    private List<SqlResult> query(SqlReader reader, StatementTraits traits, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        List<SqlResult> results = new ArrayList<>(parameterSets.size());
+        for (List<SqlValue> parameters : parameterSets) {
+            SqlRows rows = reader.query(traits, parameters, millis.getAsLong(), queries++);
+            results.add(new SqlResult(rows, 0, sessionState.lastRowid()));
+            if (rows != null && rows.unread() != null) {
+                unread.removeIf(UnreadRows::isClosed);
+                unread.add(rows.unread());
+            }
+        }
+        return results;
+    }
+
+    /** Reads the next page of a streamed result. */
+    List<@Nullable Object[]> read(UnreadRows rows, int rowsMax, long bytesMax) throws SqlFailure {
+        SqlReader before = ask(rows.reader());
+        try {
+            return rows.reader().onSafeStack(rows.sql(), () -> rows.read(rowsMax, bytesMax));
+        } finally {
+            ask(before);
+        }
+    }
+
+    private ReadConnection<SqlReader> snapshot(TransactionTranscript open) throws SqlFailure {
+        ReadConnection<SqlReader> taken = snapshot;
+        if (taken == null) {
+            waits.run(barrier::await);
+            taken = take(open);
+            snapshot = taken;
+            readSequence = taken.reader().sequence();
+        }
+        return taken;
+    }
+
+    private ReadConnection<SqlReader> take(TransactionTranscript current) throws SqlFailure {
+        ReadConnection<SqlReader> taken = readers.borrow();
+        taken.reader().lendTo(current.seed(), current.sessionState());
+        taken.reader().limits().setAccount(account);
+        ask(taken.reader());
+        return taken;
+    }
+
+    private void releaseReader(ReadConnection<SqlReader> taken) {
+        ask(null);
+        readers.release(taken);
+    }
+
+    /**
+     * Sets the read connection whose query {@link #cancel} interrupts (null for none), and returns the previous one.
+     * Clear it before returning the connection to the pool, so that a cancel cannot hit another session's query.
+     */
+    private @Nullable SqlReader ask(@Nullable SqlReader reader) {
+        synchronized (cancelLock) {
+            SqlReader before = activeReader;
+            activeReader = reader;
+            return before;
+        }
+    }
+
+    /**
+     * Turns the transaction into a write transaction. Its earlier reads are validated when it acquires the write lock.
+     */
+    private ScheduledTransaction write(TransactionTranscript open) throws SqlFailure {
+        requireWritable();
+        ScheduledTransaction taken = turn(open);
+        taken.setClientHistory(history);
+        taken.readSequence = readSequence;
+        turn = taken;
+        endSnapshot();
+        return taken;
+    }
+
+    private ScheduledTransaction turn(TransactionTranscript current) {
+        ScheduledTransaction taken = leader.newTransaction(current, foreignKeysOff);
+        taken.barrier = () -> waits.run(barrier::await);
+        return taken;
+    }
+
+    private void endSnapshot() throws SqlFailure {
+        ReadConnection<SqlReader> taken = snapshot;
+        if (taken != null) {
+            snapshot = null;
+            unread.forEach(UnreadRows::close);
+            unread.clear();
+            releaseReader(taken);
+        }
+    }
+
+    private List<SqlResult> runAutoCommit(String sql, String verb, List<List<SqlValue>> parameterSets)
+            throws SqlFailure {
+        TransactionTranscript only = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        if (mayRead(verb)) {
+            waits.run(barrier::await);
+            List<SqlResult> queryResults = queryAutoCommit(only, sql, parameterSets);
+            if (queryResults != null) {
+                return queryResults;
+            }
+        }
+        requireWritable();
+        ScheduledTransaction writing = turn(only);
+        turn = writing;
+        try {
+            return leader.executeAndCommit(writing, sql, parameterSets);
+        } finally {
+            sessionState = writing.sessionState();
+            turn = null;
+        }
+    }
+
+    /** Runs a query in auto-commit mode. Returns null if the statement is not a query. */
+    private @Nullable List<SqlResult> queryAutoCommit(
+            TransactionTranscript only, String sql, List<List<SqlValue>> parameterSets) throws SqlFailure {
+        ReadConnection<SqlReader> taken = take(only);
+        UnreadRows rest = null;
+        boolean kept = false;
+        try {
+            StatementTraits traits = taken.reader().traits(sql);
+            if (traits.role() == StatementTraits.Role.NOTHING) {
+                return nothing();
+            }
+            if (traits.role() != StatementTraits.Role.QUERY) {
+                return null;
+            }
+            if (parameterSets.size() != 1) {
+                return ask(only, taken.reader(), sql, traits, parameterSets);
+            }
+            SqlRows rows = taken.reader().query(traits, parameterSets.get(0), millis.getAsLong(), 0);
+            rest = rows == null ? null : rows.unread();
+            if (rest != null) {
+                rest.whenClosed(readers.keep(taken));
+                kept = true;
+            }
+            return List.of(new SqlResult(rows, 0, sessionState.lastRowid()));
+        } finally {
+            if (kept) {
+                ask(null);
+            } else {
+                if (rest != null) {
+                    rest.close();
+                }
+                releaseReader(taken);
+            }
+        }
+    }
+
+    /**
+     * Begins a transaction.
+     *
+     * @param immediate whether to acquire the write lock now; that may take long, but avoids most later conflicts
+     */
+    public void begin(boolean immediate) throws SqlFailure {
+        if (transcript != null) {
+            throw SqlFailure.ofStatement(1, "cannot start a transaction within a transaction");
+        }
+        TransactionTranscript open = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        transcript = open;
+        readSequence = ScheduledTransaction.NO_SEQUENCE;
+        if (immediate) {
+            try {
+                ScheduledTransaction writing = write(open);
+                writing.allowIdle(ScheduledTransaction.IDLE_NANOS_MAX);
+                leader.begin(writing);
+            } catch (SqlFailure failure) {
+                clearTransaction();
+                throw failure;
+            }
+        }
+    }
+
+    /**
+     * Commits the transaction, if one is open.
+     *
+     * @throws SqlFailure on a conflict (the transaction was rolled back), or if the outcome is unknown
+     */
+    public void commit() throws SqlFailure {
+        ScheduledTransaction writing = turn;
+        try {
+            if (writing != null) {
+                leader.commit(writing);
+                sessionState = writing.sessionState();
+            }
+        } finally {
+            clearTransaction();
+        }
+    }
+
+    /**
+     * Rolls back the transaction, if one is open.
+     *
+     * @throws SqlFailure a conflict, if the transaction read uncommitted changes of earlier transactions, and those
+     *     then failed to commit
+     */
+    public void rollback() throws SqlFailure {
+        ScheduledTransaction writing = turn;
+        try {
+            if (writing != null) {
+                leader.rollback(writing);
+            }
+        } finally {
+            clearTransaction();
+        }
+    }
+
+    private void clearTransaction() throws SqlFailure {
+        transcript = null;
+        savepoints = null;
+        chargedSql = "";
+        turn = null;
+        endSnapshot();
+    }
+
+    /**
+     * Cancels the statement that another thread is running or waiting for in this session. The transaction remains
+     * open.
+     */
+    void cancel() {
+        ScheduledTransaction writing = turn;
+        waits.cancel();
+        synchronized (cancelLock) {
+            if (activeReader != null) {
+                activeReader.interrupt();
+            }
+        }
+        if (writing != null) {
+            leader.cancel(writing);
+        }
+    }
+
+    /**
+     * Rolls back any open transaction without waiting. Unlike {@link #rollback}, does not check whether the transaction
+     * read uncommitted changes that were later lost.
+     */
+    @Override
+    public void close() throws SqlFailure {
+        ScheduledTransaction writing = turn;
+        if (writing != null) {
+            leader.abandon(writing);
+        }
+        clearTransaction();
+    }
+}

@@ -1,0 +1,269 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ChangeCounter;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.jdbc.session.Column;
+import io.quorlite.jdbc.session.Description;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.CoreResultSet;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.SafeStmtPtr;
+
+/**
+ * An LRU cache of a connection's prepared statements. Preparing a small statement takes as long as running it. Not
+ * thread-safe.
+ */
+final class PreparedStatements {
+    private static final int CACHED_MAX = 64;
+    private static final int CACHED_LENGTH_MAX = 16 << 10;
+
+    /**
+     * An empty array that is set as a result set's column names, so that sqlite-jdbc does not fetch the names from
+     * SQLite on each execution. This class caches the column names itself.
+     */
+    private static final String[] NAMES_KNOWN = {};
+
+    private final Connection connection;
+    private final Map<String, Prepared> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private long schema = ChangeCounter.UNKNOWN;
+
+    PreparedStatements(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** A prepared statement and its cached metadata. */
+    private static final class Prepared {
+        final String sql;
+        final PreparedStatement statement;
+        final int parameters;
+        final boolean cacheable;
+        private List<Column> columns = List.of();
+        private long schema = ChangeCounter.UNKNOWN; // the schema version for which the columns are valid
+        // sqlite-jdbc returns the same object for every execution of a statement
+        private @Nullable CoreResultSet resultSet;
+
+        Prepared(String sql, PreparedStatement statement) throws SQLException {
+            this.sql = sql;
+            this.statement = statement;
+            this.parameters = statement.getParameterMetaData().getParameterCount();
+            // A PRAGMA may take effect when it is prepared, so it must be prepared for each execution.
+            this.cacheable = sql.length() <= CACHED_LENGTH_MAX && !Pragma.isPragma(sql);
+        }
+
+        SafeStmtPtr pointer() {
+            return ((CoreStatement) statement).pointer;
+        }
+
+        private boolean isKnown(long now) {
+            return now != ChangeCounter.UNKNOWN && schema == now;
+        }
+
+        /**
+         * Returns the result set of the statement, which must have been executed.
+         *
+         * @param now the current schema version
+         */
+        ResultSet rows(long now) throws SQLException {
+            if (resultSet != null && isKnown(now)) {
+                resultSet.colsMeta = NAMES_KNOWN;
+            }
+            ResultSet rows = statement.getResultSet();
+            resultSet = (CoreResultSet) rows;
+            return rows;
+        }
+
+        /**
+         * Returns the result columns, cached for each schema version: fetching them from SQLite takes longer than
+         * looking up a row.
+         */
+        List<Column> columns(ResultSet rows, long now) throws SQLException {
+            if (!isKnown(now)) {
+                columns = ResultRowReader.columns(pointer(), rows.getMetaData());
+                schema = now;
+            }
+            return columns;
+        }
+    }
+
+    /**
+     * Sets the current version of the database schema. Column metadata that was cached under another version is fetched
+     * again.
+     *
+     * @param number the version, or {@link ChangeCounter#UNKNOWN} to bypass cached column metadata
+     */
+    void setSchemaVersion(long number) {
+        schema = number;
+    }
+
+    /** Runs a statement to completion with one set of parameters. */
+    void run(String sql, List<SqlValue> parameters, RowSink sink) throws SQLException {
+        Prepared prepared = take(sql);
+        try {
+            if (execute(prepared.statement, parameters)) {
+                read(prepared, sink);
+            }
+        } catch (SQLException | RuntimeException e) {
+            prepared.statement.close(); // sqlite-jdbc has already closed it after most errors
+            throw e;
+        }
+        release(prepared);
+    }
+
+    private static boolean execute(PreparedStatement statement, List<SqlValue> parameters) throws SQLException {
+        for (int i = 0; i < parameters.size(); i++) {
+            statement.setObject(i + 1, parameters.get(i).toObject());
+        }
+        return statement.execute();
+    }
+
+    /** Starts a statement whose rows are read on demand. Returns null if it has no result set. */
+    @Nullable Open open(String sql, List<SqlValue> parameters, LongConsumer charge) throws SQLException {
+        Prepared prepared = take(sql);
+        try {
+            if (execute(prepared.statement, parameters)) {
+                return new Open(prepared, charge);
+            }
+        } catch (SQLException | RuntimeException e) {
+            prepared.statement.close();
+            throw e;
+        }
+        release(prepared);
+        return null;
+    }
+
+    /** A running statement with rows left to read. */
+    final class Open {
+        private final Prepared prepared;
+        private final ResultSet rows;
+        private final List<Column> columns;
+        private final ResultRowReader reader;
+
+        private Open(Prepared prepared, LongConsumer charge) throws SQLException {
+            this.prepared = prepared;
+            this.rows = prepared.rows(schema);
+            this.columns = prepared.columns(rows, schema);
+            this.reader = new ResultRowReader(prepared.pointer(), columns.size(), charge);
+        }
+
+        List<Column> columns() {
+            return columns;
+        }
+
+        /** Returns the next row, or null after the last one. */
+        @Nullable Object @Nullable [] next() throws SQLException {
+            return rows.next() ? reader.row() : null;
+        }
+
+        /**
+         * Closes the result set, and returns the statement to the cache unless it failed.
+         *
+         * @param failed whether SQLite aborted the statement, in which case sqlite-jdbc has closed it
+         */
+        void close(boolean failed) throws SQLException {
+            rows.close();
+            if (failed) {
+                prepared.statement.close();
+            } else {
+                release(prepared);
+            }
+        }
+    }
+
+    private void read(Prepared prepared, RowSink sink) throws SQLException {
+        try (ResultSet rows = prepared.rows(schema)) {
+            List<Column> columns = prepared.columns(rows, schema);
+            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), sink::charge);
+            sink.columns(columns);
+            while (rows.next()) {
+                sink.row(reader.row());
+            }
+        }
+    }
+
+    /** Describes a statement's parameters and columns without running it. */
+    Description describe(StatementTraits traits) throws SqlFailure {
+        if (traits.role() == StatementTraits.Role.NOTHING || traits.runsWhenPrepared()) {
+            return new Description(0, List.of());
+        }
+        try {
+            Prepared prepared = take(traits.sql());
+            Description described =
+                    new Description(prepared.parameters, ResultRowReader.columns(prepared.pointer(), null));
+            release(prepared);
+            return described;
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+    }
+
+    /**
+     * Checks the number of parameter values.
+     *
+     * @throws SqlFailure if it differs from the statement's parameter count
+     */
+    void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
+        int wanted = traits.runsWhenPrepared() ? 0 : parameters(traits.sql());
+        if (wanted != values.size()) {
+            throw SqlFailure.ofStatement(
+                    SQLiteErrorCode.SQLITE_RANGE.code,
+                    "wrong number of parameter values: the statement needs " + wanted + ", but got " + values.size());
+        }
+    }
+
+    private int parameters(String sql) throws SqlFailure {
+        Prepared known = cache.get(sql);
+        if (known != null) {
+            return known.parameters;
+        }
+        try {
+            Prepared prepared = take(sql);
+            release(prepared);
+            return prepared.parameters;
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+    }
+
+    /** Takes a statement out of the cache, or prepares it. The caller must pass it to {@link #release} or close it. */
+    private Prepared take(String sql) throws SQLException {
+        Prepared prepared = cache.remove(sql);
+        return prepared == null ? new Prepared(sql, connection.prepareStatement(sql)) : prepared;
+    }
+
+    private void release(Prepared prepared) throws SQLException {
+        if (!prepared.cacheable) {
+            prepared.statement.close();
+            return;
+        }
+        Prepared other = cache.put(prepared.sql, prepared);
+        if (other != null) {
+            other.statement.close();
+        }
+        if (cache.size() > CACHED_MAX) {
+            Iterator<Prepared> oldest = cache.values().iterator();
+            Prepared evicted = oldest.next();
+            oldest.remove();
+            evicted.statement.close();
+        }
+    }
+
+    /** Closes all cached statements, so that none of them blocks dropping a table. */
+    void clear() throws SQLException {
+        for (Prepared prepared : cache.values()) {
+            prepared.statement.close();
+        }
+        cache.clear();
+    }
+}

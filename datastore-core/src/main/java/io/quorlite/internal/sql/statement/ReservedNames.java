@@ -1,0 +1,144 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.sql.common.CommitGroupTable;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.jdbc.session.internal.SqlTokens;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Hides Quorlite's internal tables and views, whose names start with {@code _quorlite}, and keeps clients from using
+ * such names. Schema migration tools assume that they own every table: they would drop the table that stores the
+ * applied log index, or reject the database as not empty.
+ *
+ * <p>SQLite cannot filter its schema table. Each connection therefore has filtered views of it, and queries are
+ * rewritten to use those.
+ */
+final class ReservedNames {
+    /** The prefix of all reserved names. */
+    private static final String PREFIX = CommitGroupTable.NAME;
+
+    private static final String SCHEMA = PREFIX + "_schema";
+    private static final String TEMP_SCHEMA = PREFIX + "_temp_schema";
+    private static final String TABLES = PREFIX + "_table_list";
+
+    private static final String DATABASES = PREFIX + "_database_list";
+
+    private static final Map<String, String> PRAGMAS = Map.of("table_list", TABLES, "database_list", DATABASES);
+
+    private static final Map<String, String> VIEWS_BY_TABLE = Map.of(
+            "sqlite_schema", SCHEMA,
+            "sqlite_master", SCHEMA,
+            "sqlite_temp_schema", TEMP_SCHEMA,
+            "sqlite_temp_master", TEMP_SCHEMA,
+            "pragma_table_list", TABLES,
+            "pragma_database_list", DATABASES);
+
+    private static final String NOT_RESERVED = " WHERE name NOT LIKE '" + PREFIX.replace("_", "\\_") + "%' ESCAPE '\\'";
+
+    private ReservedNames() {}
+
+    /**
+     * Creates temporary views on {@code connection} that show SQLite's schema tables without Quorlite's internal
+     * objects.
+     */
+    static void createViews(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(
+                    "CREATE TEMP VIEW " + SCHEMA + " AS SELECT * FROM main.sqlite_schema" + NOT_RESERVED);
+            statement.executeUpdate(
+                    "CREATE TEMP VIEW " + TEMP_SCHEMA + " AS SELECT * FROM sqlite_temp_schema" + NOT_RESERVED);
+            statement.executeUpdate(
+                    "CREATE TEMP VIEW " + TABLES + " AS SELECT * FROM pragma_table_list" + NOT_RESERVED);
+            // Hide the database file's path. If an application in this process opened and closed that file, the close
+            // would release SQLite's POSIX locks on it.
+            statement.executeUpdate("CREATE TEMP VIEW " + DATABASES
+                    + " AS SELECT seq, name, '' AS file FROM pragma_database_list WHERE name = 'main'");
+        }
+    }
+
+    /**
+     * Rewrites {@code PRAGMA table_list} or {@code PRAGMA database_list} as a query of a view that hides Quorlite's
+     * internal objects. Returns any other pragma unchanged.
+     */
+    static String rewrite(String sql, String pragma) {
+        String view = PRAGMAS.get(pragma);
+        return view == null ? sql : "SELECT * FROM " + view;
+    }
+
+    /** Throws if a statement uses an identifier that starts with the reserved prefix {@code _quorlite}. */
+    static void reject(String sql) throws SqlFailure {
+        reject(sql, false);
+    }
+
+    /**
+     * Throws if a statement has an identifier or string literal that starts with the reserved prefix {@code _quorlite}.
+     * Used for write statements, in which SQLite also accepts a string literal as a table name.
+     */
+    static void rejectIncludingLiterals(String sql) throws SqlFailure {
+        reject(sql, true);
+    }
+
+    private static void reject(String sql, boolean texts) throws SqlFailure {
+        if (!sql.toLowerCase(Locale.ROOT).contains(PREFIX)) {
+            return;
+        }
+        SqlTokens tokens = new SqlTokens(sql);
+        while (tokens.next()) {
+            boolean isName = texts || sql.charAt(tokens.start()) != '\'';
+            if (isName) {
+                rejectName(tokens.name());
+            }
+        }
+    }
+
+    /** Throws if an unquoted name starts with the reserved prefix {@code _quorlite}. */
+    static void rejectName(String name) throws SqlFailure {
+        if (name.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
+            throw SqlFailure.refused("the name prefix " + PREFIX
+                    + " is reserved for internal use; choose another name, or pass a string with this prefix as"
+                    + " a parameter");
+        }
+    }
+
+    /**
+     * Rewrites a query so that, instead of SQLite's schema tables, it reads views that hide Quorlite's internal
+     * objects. Returns the query unchanged if it names no schema table.
+     */
+    static String rewrite(String sql) {
+        String lower = sql.toLowerCase(Locale.ROOT);
+        if (VIEWS_BY_TABLE.keySet().stream().noneMatch(lower::contains)) {
+            return sql;
+        }
+        StringBuilder shown = new StringBuilder();
+        SqlTokens tokens = new SqlTokens(sql);
+        int copied = 0;
+        int qualifier = -1; // offset of a possible schema qualifier, or -1
+        boolean qualified = false;
+        while (tokens.next()) {
+            String view = sql.charAt(tokens.start()) == '\''
+                    ? null
+                    : VIEWS_BY_TABLE.get(tokens.name().toLowerCase(Locale.ROOT));
+            if (view != null) {
+                boolean ofTemp = qualified && sql.regionMatches(true, qualifier, "temp", 0, 4);
+                shown.append(sql, copied, qualified ? qualifier : tokens.start());
+                shown.append(ofTemp ? TEMP_SCHEMA : view);
+                copied = tokens.end();
+            }
+            if (tokens.is('.')) {
+                qualified = qualifier >= 0;
+            } else {
+                qualified = false;
+                qualifier = view == null && isSchema(tokens.name()) ? tokens.start() : -1;
+            }
+        }
+        return shown.append(sql, copied, sql.length()).toString();
+    }
+
+    private static boolean isSchema(String name) {
+        return name.equalsIgnoreCase("main") || name.equalsIgnoreCase("temp");
+    }
+}

@@ -1,0 +1,323 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ChangeCounter;
+import io.quorlite.internal.sql.common.CommitGroupTable;
+import io.quorlite.internal.sql.common.SeededRandom;
+import io.quorlite.internal.sql.common.SessionMemory;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.internal.sql.function.DeterministicContext;
+import io.quorlite.internal.sql.function.SqlFunction;
+import io.quorlite.internal.sql.function.SqlFunctions;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.internal.LargeStack;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
+import org.sqlite.ProgressHandler;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
+import org.sqlite.core.Codes;
+import org.sqlite.core.CoreStatement;
+
+/**
+ * A read-only connection to a database, used by one client at a time. Not thread-safe, except for {@link #interrupt}.
+ */
+public final class SqlReader implements StatementExecutor, AutoCloseable {
+    /**
+     * The bytes of result rows that are read as soon as a query starts. Most results are smaller than this, so their
+     * connection can return to the pool immediately.
+     */
+    private static final long FIRST_PAGE_BYTES = 1 << 20;
+
+    private final SQLiteConnection connection;
+    private final DeterministicContext context = new DeterministicContext();
+    private final SqlFunctions functions;
+    private final StatementClassifier classifier;
+    private final PreparedStatements statements;
+    private final CommitGroupTable position;
+    private final StackGuard stack;
+    private final StatementLimits limits;
+    private final PreparedStatement begin;
+    private final PreparedStatement rollback;
+    private boolean begun;
+    private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
+    private long sequence;
+    private long seed;
+    private SessionState sessionState = new SessionState(0, 0);
+    private boolean running; // guarded by context
+    private volatile boolean
+            interruptRequested; // whether to interrupt the running query; written while synchronized on context
+
+    SqlReader(SQLiteConnection connection) throws SQLException {
+        this.connection = connection;
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
+        SqlWriter.configure(connection);
+        functions = SqlFunctions.on(connection, context);
+        // Override these two functions to return the client session's values. The session's writes ran on the write
+        // connection, so this connection's own values would be wrong.
+        Function.create(connection, "last_insert_rowid", new SqlFunction(call -> sessionState.lastRowid()), 0, 0);
+        Function.create(connection, "changes", new SqlFunction(call -> sessionState.changes()), 0, 0);
+        ReservedNames.createViews(connection);
+        // Cancel with a progress handler, because sqlite3_interrupt would also abort the client's other open cursors.
+        ProgressHandler.setHandler(connection, SqlWriter.PROGRESS_INSTRUCTIONS, new ProgressHandler() {
+            @Override
+            protected int progress() {
+                return interruptRequested ? 1 : 0;
+            }
+        });
+        classifier = new StatementClassifier(connection);
+        statements = new PreparedStatements(connection);
+        position = new CommitGroupTable(connection);
+        stack = new StackGuard(connection);
+        limits = new StatementLimits(connection);
+        context.setLimits(limits);
+        begin = connection.prepareStatement("BEGIN");
+        rollback = connection.prepareStatement("ROLLBACK");
+    }
+
+    /**
+     * Classifies a statement, for example as a query or a write, possibly from a cache. A cached result is always valid
+     * for a query; for other statements it may predate a schema change.
+     */
+    @Override
+    public StatementTraits traits(String sql) throws SqlFailure {
+        return classifier.isCached(sql) ? classifier.traits(sql) : onSafeStack(sql, () -> classify(sql));
+    }
+
+    /**
+     * Classifies a statement by preparing it. Enforces the memory limits of client statements while doing so, because
+     * preparing alone can take a lot of memory.
+     */
+    private StatementTraits classify(String sql) throws SqlFailure {
+        try {
+            limits.begin(StatementLimits.VALUE_BYTES_MAX);
+            try {
+                return classifier.traits(sql);
+            } finally {
+                limits.end();
+            }
+        } catch (SqlFailure e) {
+            throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+    }
+
+    public StatementLimits limits() {
+        return limits;
+    }
+
+    /** Runs a task that prepares or runs {@code sql} on a stack that is large enough for it. */
+    public <T> T onSafeStack(String sql, LargeStack.Task<T, SqlFailure> task) throws SqlFailure {
+        return LargeStack.isCurrent() || stack.isShallow(sql) ? task.run() : LargeStack.call(task);
+    }
+
+    /**
+     * Sets the state of the client session that borrows this connection.
+     *
+     * @param transactionSeed the seed of all random values in the session's transaction
+     * @param restoredState the session's values of {@code last_insert_rowid()} and {@code changes()}
+     */
+    public void lendTo(long transactionSeed, SessionState restoredState) {
+        seed = transactionSeed;
+        sessionState = restoredState;
+    }
+
+    /**
+     * Starts a read transaction on the latest committed state. Reuses the open one if nothing has changed, because
+     * starting a transaction costs several times as much as looking up a row.
+     */
+    void beginRead(ChangeCounter changes) throws SqlFailure {
+        if (state != ChangeCounter.UNKNOWN
+                && state == changes.dataVersion()
+                && (stack.isCurrent() || LargeStack.isCurrent())) {
+            return;
+        }
+        end();
+        long stateBefore = changes.dataVersion();
+        long schemaBefore = changes.schemaVersion();
+        try {
+            step(begin);
+            begun = true;
+            if (LargeStack.isCurrent()) {
+                stack.invalidate();
+            } else {
+                stack.refresh();
+            }
+            sequence = position.read().sequence(); // SQLite takes the snapshot at the first read
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+        state = changes.dataVersion() == stateBefore ? stateBefore : ChangeCounter.UNKNOWN;
+        statements.setSchemaVersion(changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN);
+    }
+
+    /** Returns the sequence number of the last commit group visible in the current read transaction. */
+    public long sequence() {
+        return sequence;
+    }
+
+    /** Ends the read transaction, unless it is still current and the next client can reuse it. */
+    void endReadIfOutdated(ChangeCounter changes) throws SqlFailure {
+        if (state == ChangeCounter.UNKNOWN || state != changes.dataVersion()) {
+            end();
+        }
+    }
+
+    private void end() throws SqlFailure {
+        state = ChangeCounter.UNKNOWN;
+        if (!begun) {
+            return;
+        }
+        begun = false;
+        try {
+            step(rollback);
+        } catch (SQLException e) {
+            SqliteError error = SqliteError.of(e);
+            if (error.isMachineSpecific()) { // any other error means that no transaction was open
+                throw error.failure();
+            }
+        }
+    }
+
+    /**
+     * Runs a statement that returns no rows. Bypasses sqlite-jdbc's execute, which would run an extra empty transaction
+     * afterwards.
+     */
+    private static void step(PreparedStatement statement) throws SQLException {
+        ((CoreStatement) statement).pointer.safeRunConsume((db, pointer) -> {
+            int code = db.step(pointer);
+            db.reset(pointer);
+            if (code != Codes.SQLITE_DONE) {
+                db.throwex(code);
+            }
+        });
+    }
+
+    public Description describe(String sql) throws SqlFailure {
+        return onSafeStack(sql, () -> statements.describe(traits(sql)));
+    }
+
+    /**
+     * Starts a query and reads its first page of rows.
+     *
+     * @param ordinal the statement's position in its transaction
+     * @return the rows, or null if the statement has no result set
+     */
+    public @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal)))
+                .orElse(null);
+    }
+
+    private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        statements.requireParameters(traits, parameters);
+        SeededRandom numbers = SeededRandom.ofQuery(seed, ordinal);
+        Optional<PreparedStatements.Open> query = run(
+                traits,
+                nowMillis,
+                numbers,
+                () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account()::charge)));
+        if (query.isEmpty()) {
+            return null;
+        }
+        UnreadRows unread = new UnreadRows(this, traits, query.get(), nowMillis, numbers);
+        List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_PAGE_BYTES);
+        return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
+    }
+
+    /**
+     * A piece of work on a query, such as starting it or reading rows, that {@link SqlReader#run} runs under the
+     * resource limits.
+     */
+    interface Query<T> {
+        T run() throws SQLException;
+    }
+
+    /**
+     * Runs {@code query}, which starts an SQL query or reads its rows, under the memory and temporary file limits for
+     * client statements. Another thread may {@link #interrupt} it.
+     */
+    <T> T run(StatementTraits traits, long nowMillis, SeededRandom numbers, Query<T> query) throws SqlFailure {
+        context.setForQuery(nowMillis, numbers);
+        setRunning(true);
+        try {
+            limits.begin(traits.valueBytesMax());
+            try {
+                return query.run();
+            } finally {
+                limits.end();
+            }
+        } catch (SessionMemory.LimitException e) {
+            throw e.failure();
+        } catch (SQLException e) {
+            state = ChangeCounter.UNKNOWN; // SQLite may have ended the transaction
+            throw failure(SqliteError.of(e));
+        } finally {
+            setRunning(false);
+        }
+    }
+
+    /**
+     * Runs a query or savepoint statement, and buffers its whole result.
+     *
+     * @param ordinal the statement's position in its transaction
+     */
+    @Override
+    public SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        return onSafeStack(traits.sql(), () -> readBuffered(traits, parameters, nowMillis, ordinal));
+    }
+
+    private SqlResult readBuffered(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+            throws SqlFailure {
+        statements.requireParameters(traits, parameters);
+        if (traits.role() == StatementTraits.Role.SAVEPOINT) {
+            state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
+        }
+        RowSink.Buffer resultRows = new RowSink.Buffer(limits.account());
+        run(traits, nowMillis, SeededRandom.ofQuery(seed, ordinal), () -> {
+            statements.run(traits.sql(), parameters, resultRows);
+            return true;
+        });
+        if (resultRows.isTooLarge()) {
+            throw RowSink.Buffer.tooLarge();
+        }
+        return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
+    }
+
+    private SqlFailure failure(SqliteError error) {
+        SqlFailure limit = limits.explain(error);
+        return limit != null ? limit : error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
+    }
+
+    private void setRunning(boolean now) {
+        synchronized (context) {
+            running = now;
+            interruptRequested = false;
+        }
+    }
+
+    /** Interrupts the running query, if any, without affecting other open cursors. May be called from any thread. */
+    public void interrupt() {
+        synchronized (context) {
+            interruptRequested = running;
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        statements.clear();
+        functions.close();
+    }
+}

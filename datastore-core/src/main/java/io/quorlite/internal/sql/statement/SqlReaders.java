@@ -1,0 +1,234 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.sql.common.ChangeCounter;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.storage.sqlite.ReadConnection;
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.jdbc.session.internal.LargeStack;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pool of a database's read connections. It keeps a few idle ones and opens more on demand. An idle connection
+ * keeps its read transaction open while the database is unchanged, so the writer must call {@link #changing} before and
+ * {@link #changed} after each commit. Thread-safe.
+ */
+public final class SqlReaders implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SqlReaders.class);
+    private static final int IDLE_MAX = 4;
+    private static final int MAX = 64;
+    private static final int LARGE_MAX = MAX / 2;
+    private static final long WAIT_SECONDS_MAX = 10;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final SqliteDatabase<SqlReader> database;
+    private final LongSupplier tempBytesMax;
+    private final ChangeCounter changes = new ChangeCounter();
+    private final Semaphore free = new Semaphore(MAX, true);
+    private final Semaphore large = new Semaphore(LARGE_MAX);
+    private final ArrayDeque<ReadConnection<SqlReader>> idle = new ArrayDeque<>(); // also guards the fields below
+    private final Set<ReadConnection<SqlReader>> borrowed = new HashSet<>();
+    private boolean closed;
+
+    /**
+     * Creates an empty pool.
+     *
+     * @param tempBytesMax supplies the limit on the total size of SQLite's temporary files, in bytes
+     */
+    public SqlReaders(SqliteDatabase<SqlReader> database, LongSupplier tempBytesMax) {
+        this.tempBytesMax = tempBytesMax;
+        this.database = database;
+    }
+
+    /**
+     * Announces a commit. Ends the read transactions of idle connections, which would prevent the WAL from being reset.
+     *
+     * @param ofSchema whether the commit may change the schema
+     */
+    public void changing(boolean ofSchema) {
+        changes.begun(ofSchema);
+        List<ReadConnection<SqlReader>> broken = new ArrayList<>();
+        synchronized (idle) {
+            idle.removeIf(connection -> !endOutdatedRead(connection) && broken.add(connection));
+        }
+        broken.forEach(SqlReaders::close);
+    }
+
+    /** Reports that the commit announced by {@link #changing} has completed or failed. */
+    public void changed(boolean ofSchema) {
+        changes.ended(ofSchema);
+    }
+
+    /**
+     * Borrows a connection with a read transaction on the latest committed state. The caller must return it with
+     * {@link #release}.
+     */
+    public ReadConnection<SqlReader> borrow() throws SqlFailure {
+        ReadConnection<SqlReader> taken = lend();
+        boolean begun = false;
+        try {
+            taken.reader().beginRead(changes);
+            begun = true;
+            return taken;
+        } finally {
+            if (!begun) {
+                release(taken, false);
+            }
+        }
+    }
+
+    private ReadConnection<SqlReader> lend() throws SqlFailure {
+        try {
+            if (!free.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+                throw SqlFailure.conflict(
+                        "too many concurrent read transactions: the limit is " + MAX + "; retry the transaction later");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SqlFailure.cancelled();
+        }
+        synchronized (idle) {
+            if (closed) {
+                free.release();
+                throw SqlFailure.databaseClosed();
+            }
+            ReadConnection<SqlReader> taken = idle.pollFirst();
+            if (taken != null) {
+                borrowed.add(taken);
+                return taken;
+            }
+        }
+        return opened();
+    }
+
+    /** Opens a new connection outside the lock, so that commits do not wait for it. */
+    private ReadConnection<SqlReader> opened() {
+        ReadConnection<SqlReader> opened = null;
+        try {
+            opened = LargeStack.call(database::openReader); // parses the schema
+        } finally {
+            if (opened == null) {
+                free.release();
+            }
+        }
+        opened.reader().limits().limitTempFiles(tempBytesMax);
+        synchronized (idle) {
+            borrowed.add(opened);
+        }
+        return opened;
+    }
+
+    /**
+     * Lets a client keep a connection while it streams a large result.
+     *
+     * @return a task that returns the connection; run it exactly once, instead of {@link #release}
+     * @throws SqlFailure if too many large results are already being streamed
+     */
+    public Runnable keep(ReadConnection<SqlReader> connection) throws SqlFailure {
+        if (!large.tryAcquire()) {
+            throw SqlFailure.conflict("too many large result sets are being read concurrently: the limit is "
+                    + LARGE_MAX + "; retry the query later");
+        }
+        return () -> {
+            large.release();
+            release(connection);
+        };
+    }
+
+    public void release(ReadConnection<SqlReader> connection) {
+        release(connection, endOutdatedRead(connection));
+    }
+
+    private void release(ReadConnection<SqlReader> connection, boolean usable) {
+        boolean surplus;
+        synchronized (idle) {
+            borrowed.remove(connection);
+            surplus = !usable || closed || idle.size() >= IDLE_MAX;
+            surplus |= !surplus
+                    // Check again under the lock: a commit that began since the first check has ended the read
+                    // transactions of idle connections only, not this one's.
+                    && !endOutdatedRead(connection);
+            if (!surplus) {
+                idle.addFirst(connection); // LIFO, because its page cache is warm
+            }
+        }
+        try {
+            if (surplus) {
+                close(connection);
+            }
+        } finally {
+            free.release();
+        }
+    }
+
+    /** Ends the connection's read transaction if it is outdated. Returns false if the connection is broken. */
+    private boolean endOutdatedRead(ReadConnection<SqlReader> connection) {
+        try {
+            connection.reader().endReadIfOutdated(changes);
+            return true;
+        } catch (SqlFailure e) {
+            return false;
+        }
+    }
+
+    private static void close(ReadConnection<SqlReader> connection) {
+        LargeStack.run(() -> closeHere(connection));
+    }
+
+    private static void closeHere(ReadConnection<SqlReader> connection) {
+        try {
+            connection.reader().close();
+        } catch (SQLException e) {
+            throw StorageException.of("closing a read connection", e);
+        } finally {
+            connection.close();
+        }
+    }
+
+    /**
+     * Interrupts running queries, and waits for borrowed connections to be returned. Closing a connection that is in
+     * use could crash the process.
+     */
+    @Override
+    public void close() {
+        synchronized (idle) {
+            closed = true;
+            idle.forEach(SqlReaders::close);
+            idle.clear();
+        }
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
+        boolean all = false;
+        while (!all && System.nanoTime() < end) {
+            interruptLent();
+            all = free.tryAcquire(MAX);
+            if (!all) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+        if (all) {
+            free.release(MAX); // so that a later borrow() fails immediately instead of waiting for a permit
+        } else {
+            log.warn(
+                    "a read transaction is still running {} s after its database began to close; leaving its"
+                            + " connection open",
+                    WAIT_SECONDS_MAX);
+        }
+    }
+
+    private void interruptLent() {
+        synchronized (idle) {
+            borrowed.forEach(connection -> connection.reader().interrupt());
+        }
+    }
+}

@@ -1,0 +1,458 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.command.SqlStatement;
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.CommitGroupTable;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.internal.sql.common.WriteRejection;
+import io.quorlite.internal.sql.function.DeterministicContext;
+import io.quorlite.internal.sql.function.SqlFunctions;
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.jdbc.session.Description;
+import java.nio.file.Path;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
+
+/**
+ * The single write connection of a database. It is configured identically on every member, so that statements have the
+ * same effect. Not thread-safe, except for {@link #interrupt} and the methods that say so.
+ */
+public final class SqlWriter implements AutoCloseable {
+
+    /**
+     * The number of SQLite bytecode instructions between two calls of the progress handler: a few milliseconds of work.
+     */
+    static final int PROGRESS_INSTRUCTIONS = 100_000;
+
+    private static final String SAVEPOINT = CommitGroupTable.NAME;
+
+    private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM sqlite_schema"
+            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + CommitGroupTable.NAME
+            + "' ORDER BY name";
+
+    private static final String DEFERRED_KEYS =
+            "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE sql LIKE '%DEFERRED%')";
+
+    private static final String INSERTED = "temp." + CommitGroupTable.NAME + "_inserted";
+    private static final String CHANGED = "temp." + CommitGroupTable.NAME + "_changed";
+
+    /**
+     * The largest value of SQL's {@code changes()} that is restored for a session on the shared write connection.
+     * Restoring a value n requires changing n rows of a temporary table, and SQL code mostly only tests the value for
+     * zero.
+     */
+    private static final long RESTORED_CHANGES_MAX = 1_000_000;
+
+    private final SQLiteConnection connection;
+    private final DeterministicContext context = new DeterministicContext();
+    private final SqlFunctions functions;
+    private final StatementClassifier classifier;
+    private final PreparedStatements statements;
+    private final CommitGroupTable position;
+    private final StackGuard stack;
+    private final StatementLimits limits;
+    private final PreparedStatement lastRowid;
+    private final PreparedStatement pages;
+    private final long pageBytes;
+    private @Nullable Boolean deferredKeys; // null if the schema may have changed
+    private boolean schemaChanges; // the open transaction may have changed the schema
+    private boolean foreignKeysOn = true;
+    private volatile boolean discarding;
+    private long begunNanos; // start of the client's statement
+    private boolean interruptible; // written by the write lock's holder, synchronized on context
+    private boolean applyingLog; // written by the write lock's holder
+    private @Nullable Supplier<@Nullable WriteRejection> growing; // written by the write lock's holder
+    private @Nullable WriteRejection refusal; // written by the write lock's holder
+    private @Nullable FileLimit fileLimit; // limits statements that may grow the file
+    private volatile boolean ending;
+
+    /**
+     * Configures a write connection.
+     *
+     * @param connection a connection to a database that has the {@link CommitGroupTable}; the caller closes it after this
+     *     object
+     */
+    public SqlWriter(SQLiteConnection connection) throws SQLException {
+        this.connection = connection;
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
+        configure(connection);
+        execute(connection, "CREATE TABLE " + INSERTED + "(x)");
+        execute(connection, "CREATE TABLE " + CHANGED + "(x)");
+        ReservedNames.createViews(connection);
+        functions = SqlFunctions.on(connection, context);
+        classifier = new StatementClassifier(connection);
+        statements = new PreparedStatements(connection);
+        position = new CommitGroupTable(connection);
+        stack = new StackGuard(connection);
+        limits = new StatementLimits(connection);
+        context.setLimits(limits);
+        lastRowid = connection.prepareStatement("SELECT last_insert_rowid()");
+        pages = connection.prepareStatement("PRAGMA page_count");
+        pageBytes = SqliteDatabase.queryLong(connection, "PRAGMA page_size");
+    }
+
+    /**
+     * Puts SQLite's temporary files, for the whole process, in the directory of {@code file}. The default location may
+     * be small or in memory. Operators can override this with {@code SQLITE_TMPDIR}.
+     */
+    public static void setTempDirectory(Path file, SQLiteConnection connection) throws SQLException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null && System.getenv("SQLITE_TMPDIR") == null) {
+            execute(
+                    connection,
+                    "PRAGMA temp_store_directory = '" + directory.toString().replace("'", "''") + "'");
+        }
+    }
+
+    /** Applies the settings that every connection on every member must have, since some of them affect results. */
+    static void configure(SQLiteConnection connection) throws SQLException {
+        execute(connection, "PRAGMA foreign_keys = ON");
+        execute(connection, "PRAGMA recursive_triggers = OFF");
+        execute(connection, "PRAGMA temp_store = FILE"); // sorting an index may need more than the available memory
+        execute(connection, "PRAGMA synchronous = NORMAL");
+    }
+
+    public StatementTraits traits(String sql) throws SqlFailure {
+        return classifier.traits(sql);
+    }
+
+    public StatementLimits limits() {
+        return limits;
+    }
+
+    public StackGuard stack() {
+        return stack;
+    }
+
+    public DeterministicContext context() {
+        return context;
+    }
+
+    public CommitGroupPosition position() throws SQLException {
+        return position.read();
+    }
+
+    public void write(CommitGroupPosition reached) throws SQLException {
+        position.write(reached);
+    }
+
+    /**
+     * Begins a write transaction.
+     *
+     * @param foreignKeysOff whether foreign key checks and actions are disabled in it
+     */
+    public void begin(boolean foreignKeysOff) throws SQLException {
+        if (foreignKeysOff == foreignKeysOn) {
+            execute(connection, "PRAGMA foreign_keys = " + (foreignKeysOff ? "OFF" : "ON"));
+            foreignKeysOn = !foreignKeysOff;
+            classifier.schemaChanged(); // foreign key checks are compiled into the statements
+        }
+        begin();
+    }
+
+    public void begin() throws SQLException {
+        run("BEGIN IMMEDIATE", List.of(), RowSink.DISCARD);
+    }
+
+    public void commit() throws SQLException {
+        run("COMMIT", List.of(), RowSink.DISCARD);
+        schemaChanges = false;
+    }
+
+    /**
+     * Begins a new SQLite transaction if SQLite has rolled back the previous one on its own, and returns whether it
+     * had.
+     */
+    public boolean restartIfRolledBack() {
+        try {
+            begin();
+            return true;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Rolls back the open transaction, unless SQLite already has. */
+    public void rollback() {
+        liftFileLimit(); // a replay must not fail on the size limit
+        try {
+            run("ROLLBACK", List.of(), RowSink.DISCARD);
+        } catch (SQLException e) {
+            if (SqliteError.of(e).isMachineSpecific()) {
+                throw StorageException.of("rolling back a transaction", e);
+            }
+        }
+        if (schemaChanges) {
+            // do not clear schemaChanges: replaying the rolled-back statements may change the schema again
+            schemaChanged();
+        }
+    }
+
+    /**
+     * Opens the SQLite savepoint that encloses one client transaction within a commit group. Followers must open the
+     * same savepoints as the leader, because some virtual tables write their buffered rows at each savepoint.
+     */
+    public void savepoint() throws SQLException {
+        run("SAVEPOINT " + SAVEPOINT, List.of(), RowSink.DISCARD);
+    }
+
+    public void release() throws SQLException {
+        run("RELEASE " + SAVEPOINT, List.of(), RowSink.DISCARD);
+    }
+
+    public void undo() throws SQLException {
+        run("ROLLBACK TO " + SAVEPOINT, List.of(), RowSink.DISCARD);
+        release();
+    }
+
+    /** Invalidates everything cached about the schema, now and again if the open transaction is rolled back. */
+    public void schemaChanged() {
+        schemaChanges = true;
+        deferredKeys = null;
+        classifier.schemaChanged();
+        stack.invalidate();
+    }
+
+    /** Runs a statement to completion with one set of parameters. */
+    public void run(String sql, List<SqlValue> parameters, RowSink sink) throws SQLException {
+        if (sql.equals(StatementClassifier.VACUUM)) {
+            execute(connection, sql); // run as a query, it would free only one page for each row fetched
+        } else {
+            statements.run(sql, parameters, sink);
+        }
+    }
+
+    public Description describe(String sql) throws SqlFailure {
+        return statements.describe(traits(sql));
+    }
+
+    /**
+     * Checks the number of parameter values.
+     *
+     * @throws SqlFailure if it differs from the statement's parameter count
+     */
+    public void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
+        statements.requireParameters(traits, values);
+    }
+
+    /** Returns the number of rows that the last {@code INSERT}, {@code UPDATE} or {@code DELETE} changed. */
+    public long changes() throws SQLException {
+        return connection.getDatabase().changes();
+    }
+
+    /** Returns the total number of rows that this connection has changed, including changes by triggers. */
+    public long totalChanges() throws SQLException {
+        return connection.getDatabase().total_changes();
+    }
+
+    /** Returns the total size of all pages, whether in the database file or still in the WAL. */
+    public long bytes() throws SQLException {
+        try (ResultSet row = pages.executeQuery()) {
+            return row.getLong(1) * pageBytes;
+        }
+    }
+
+    public long lastRowid() throws SQLException {
+        try (ResultSet row = lastRowid.executeQuery()) {
+            return row.getLong(1);
+        }
+    }
+
+    /**
+     * Restores a session's values of {@code last_insert_rowid()} and {@code changes()} on this shared connection.
+     * SQLite has no API for that, so rows are inserted into and deleted from hidden temporary tables. Does nothing if
+     * {@code memory} is null.
+     */
+    public void restoreSessionState(SqlStatement.@Nullable SessionState sessionState) throws SQLException {
+        if (sessionState == null) {
+            return;
+        }
+        run("DELETE FROM " + INSERTED, List.of(), RowSink.DISCARD);
+        if (sessionState.changes() > 0) {
+            List<SqlValue> rows = List.of(new SqlValue.Int(Math.min(sessionState.changes(), RESTORED_CHANGES_MAX)));
+            run(
+                    "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)" + " INSERT INTO "
+                            + CHANGED + " SELECT i FROM n",
+                    rows,
+                    RowSink.DISCARD);
+        }
+        List<SqlValue> last = List.of(new SqlValue.Int(sessionState.lastRowid()));
+        run("INSERT INTO " + INSERTED + "(rowid) VALUES (?)", last, RowSink.DISCARD);
+        run("DELETE FROM " + CHANGED, List.of(), RowSink.DISCARD);
+    }
+
+    /**
+     * Sets the timeout, in nanoseconds, for clients' statements on this write connection. A timeout is needed because
+     * every follower must rerun each write statement, and takes as long as the leader did.
+     */
+    public void limitStatements(long nanos) throws SQLException {
+        ProgressHandler.setHandler(connection, PROGRESS_INSTRUCTIONS, new ProgressHandler() {
+            @Override
+            protected int progress() {
+                boolean tooLong = interruptible && System.nanoTime() - begunNanos > nanos;
+                return tooLong || interruptible && isWriteRejected() || applyingLog && (ending || isDiskFull()) ? 1 : 0;
+            }
+        });
+    }
+
+    private boolean isWriteRejected() {
+        Supplier<@Nullable WriteRejection> rejectionCheck = growing;
+        if (rejectionCheck != null && refusal == null) {
+            refusal = rejectionCheck.get();
+        }
+        return refusal != null;
+    }
+
+    /** Sets the file size limit for statements that may grow the database. */
+    public void limitFile(FileLimit limit) {
+        fileLimit = limit;
+    }
+
+    /**
+     * Starts or ends the free space and quota checks for a client's statement that may grow the database.
+     *
+     * @param rejectionCheck polled while the statement runs; if it returns a reason to reject writes, the statement is aborted.
+     *     Null ends the checks.
+     */
+    public void setGrowing(@Nullable Supplier<@Nullable WriteRejection> rejectionCheck) {
+        growing = rejectionCheck;
+        refusal = null;
+        if (rejectionCheck == null) {
+            liftFileLimit();
+        } else if (fileLimit != null) {
+            fileLimit.setForClient();
+        }
+    }
+
+    private void liftFileLimit() {
+        if (fileLimit != null) {
+            fileLimit.lift();
+        }
+    }
+
+    /**
+     * Returns the reason, such as a full disk or an exceeded quota, for which this connection aborted the statement
+     * that failed with {@code failure}. Returns null if the failure had another cause.
+     */
+    public @Nullable WriteRejection refusal(SqlFailure failure) {
+        if (failure.kind() == SqlFailure.Kind.CANCELLED) {
+            return refusal;
+        }
+        if (growing == null || !SqliteError.isFull(failure.code())) {
+            return null;
+        }
+        // report a full disk in preference to the quota
+        return isWriteRejected() || fileLimit == null ? refusal : fileLimit.quotaRejection();
+    }
+
+    /**
+     * Sets whether the following statements come from a committed log entry instead of a client. Such statements are
+     * aborted if the database closes or the disk is full, which is safe because the entry can be applied again later.
+     */
+    public void setApplyingLog(boolean applying) {
+        applyingLog = applying;
+        if (!applying) {
+            liftFileLimit();
+        } else if (fileLimit != null) {
+            fileLimit.setForLog();
+        }
+    }
+
+    /** Returns whether the disk is too full to continue applying log entries. */
+    public boolean isDiskFull() {
+        return fileLimit != null && fileLimit.isDiskFull();
+    }
+
+    /**
+     * Aborts the application of log entries from now on, because the database is closing. May be called from any
+     * thread.
+     */
+    public void end() {
+        ending = true;
+    }
+
+    /**
+     * Sets whether the next statement may be cancelled or time out, and starts its timeout. Only a statement that a
+     * client is running for the first time may be interrupted; internal replays and commits may not.
+     */
+    public void setInterruptible(boolean may) {
+        begunNanos = System.nanoTime();
+        synchronized (context) {
+            interruptible = may;
+        }
+    }
+
+    /** Sets whether the open SQLite transaction is about to be discarded. May be called from any thread. */
+    public void setDiscarding(boolean now) {
+        discarding = now;
+    }
+
+    public boolean isEnding() {
+        return ending;
+    }
+
+    public boolean isDiscarding() {
+        return discarding;
+    }
+
+    /**
+     * Interrupts the running client statement, if any. SQLite may then roll back the whole transaction. May be called
+     * from any thread.
+     */
+    public void interrupt() throws SQLException {
+        synchronized (context) {
+            if (interruptible) {
+                connection.getDatabase().interrupt();
+            }
+        }
+    }
+
+    /** Returns the quoted names of the user's tables, sorted by name. */
+    public List<String> tables() throws SqlFailure {
+        RowSink.Buffer names = new RowSink.Buffer();
+        try {
+            run(TABLES, List.of(), names);
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+        SqlRows rows = names.rows();
+        return rows == null
+                ? List.of()
+                : rows.rows().stream().map(row -> String.valueOf(row[0])).toList();
+    }
+
+    /** Returns whether the schema may have deferred constraints. */
+    public boolean hasDeferredKeys() throws SQLException {
+        Boolean known = deferredKeys;
+        if (known == null) {
+            known = SqliteDatabase.queryLong(connection, DEFERRED_KEYS) != 0;
+            deferredKeys = known;
+        }
+        return known;
+    }
+
+    private static void execute(SQLiteConnection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        statements.clear();
+        functions.close();
+    }
+}

@@ -1,0 +1,18 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.SqlFailure;
+import java.util.List;
+
+/** A connection that executes a client's statements. */
+public interface StatementExecutor {
+    StatementTraits traits(String sql) throws SqlFailure;
+
+    /**
+     * Executes a statement.
+     *
+     * @param ordinal its position in the transaction, so that a replay generates the same random numbers
+     */
+    SqlResult execute(StatementTraits traits, List<SqlValue> parameters, long timeMillis, int ordinal)
+            throws SqlFailure;
+}

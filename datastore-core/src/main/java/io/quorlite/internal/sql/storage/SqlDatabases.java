@@ -1,0 +1,540 @@
+package io.quorlite.internal.sql.storage;
+
+import io.quorlite.internal.command.CommitGroup;
+import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.ResultDifference;
+import io.quorlite.internal.sql.statement.SqlQuota;
+import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
+import io.quorlite.internal.sql.write.LeaderTransaction;
+import io.quorlite.internal.sql.write.OpenCommitGroup;
+import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All SQL databases of this member, one file each. The Raft log determines which databases exist and what they contain;
+ * the calls that deliver it must come from one thread, in log order. Other threads may look up a database,
+ * {@link #persist} and {@link #stop}.
+ */
+public final class SqlDatabases implements AutoCloseable {
+    /**
+     * The maximum size of a commit group (SQL transactions that share one log entry), in bytes. A group that is just
+     * below its size limit can still admit one transaction of maximum size.
+     */
+    public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + LeaderTransaction.BYTES_MAX);
+
+    private static final Logger log = LoggerFactory.getLogger(SqlDatabases.class);
+
+    /** Matches a database file and its companion files, but not a corrupt file that was set aside. */
+    private static final Pattern FILE = Pattern.compile("([0-9a-f]{1,16})\\.db(?!\\.damaged).*");
+
+    /**
+     * The file name suffix of a database snapshot that is still being received. It needs a name apart from the
+     * database's own files, which may be opened and closed meanwhile.
+     */
+    private static final String COPY = ".copy";
+
+    /**
+     * The maximum number of {@code .damaged} files (corrupt databases that were set aside) to keep after their
+     * databases were dropped. They may be the only copy of the data in a single-node cluster.
+     */
+    private static final int QUARANTINED_MAX = 3;
+
+    /**
+     * If more SQL databases than this have their file open, idle ones are closed after one second instead of after the
+     * normal idle timeout.
+     */
+    private static final int OPEN_KEPT = 100;
+
+    private static final long SHORT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The interval at which {@link #awaitDone} checks whether the member is shutting down. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /**
+     * When a repaired or paused database is reopened, the commit groups that arrived meanwhile are handed to its new
+     * instance. At most about this many bytes of them are left for the final handover, which blocks the Raft apply
+     * thread.
+     */
+    private static final long FINAL_HANDOVER_BYTES = 4 << 20;
+
+    /**
+     * Limits how long a reopened database may catch up on buffered commit groups in the background: until it has
+     * received this multiple of the initially buffered bytes. The remainder is then handed over while the Raft apply
+     * thread is blocked.
+     */
+    private static final long CATCH_UP_FACTOR_MAX = 4;
+
+    private final Path directory;
+    private final Environment environment;
+    private final Map<Long, SqlDatabase> databases = new ConcurrentSkipListMap<>();
+    private final DroppedDatabases dropped;
+    private final DispatchedIndex dispatched = new DispatchedIndex();
+    private final SqlQuota quota = new SqlQuota(databases.values());
+    private volatile boolean stopped;
+    private volatile boolean closing;
+    private volatile @Nullable SqlDatabase renewing; // a database that is being reopened and is not in the map yet
+    private long leadingTerm; // 0 unless this member is the leader
+
+    /**
+     * Creates an empty set of databases.
+     *
+     * @param directory the directory for their files, which is created with the first database
+     */
+    public SqlDatabases(Path directory, Environment environment) {
+        this.directory = directory;
+        this.environment = environment;
+        this.dropped = new DroppedDatabases(environment.threads());
+    }
+
+    /** Returns the database with this id, or null if there is none. */
+    public @Nullable SqlDatabase get(long id) {
+        return databases.get(id);
+    }
+
+    /** Returns the number of log entries by which a database lags behind this member. May be called from any thread. */
+    public long lag(SqlDatabase database) {
+        return Math.max(0, dispatched.get() - database.appliedIndex());
+    }
+
+    /** Returns the size quota shared by all databases. Initially it is unlimited. */
+    public SqlQuota quota() {
+        return quota;
+    }
+
+    /** Returns the total size of all database and WAL files. May be called from any thread. */
+    public long bytes() {
+        return databases.values().stream().mapToLong(SqlDatabase::bytes).sum();
+    }
+
+    /**
+     * Opens the SQL databases before the Raft log is applied, at startup or after a snapshot was installed. A database
+     * serves no client until it has applied the log up to {@code index}; see also {@link #requireCommitGroupCounts}. Files of dropped
+     * databases are not deleted until {@link #deleteDroppedFiles}.
+     *
+     * @param groupCounts the number of commit groups that each database should have applied at {@code index}, by database id
+     * @param index the applied index of the key-value store
+     * @return the index after which the log must be replayed for lagging databases; {@code index} if none is lagging
+     */
+    public long begin(Map<Long, Long> groupCounts, long index) throws IOException {
+        delete(file -> file.endsWith(COPY), id -> true); // left by a crash
+        reconcile(groupCounts.keySet(), index);
+        long complete = index;
+        for (Map.Entry<Long, SqlDatabase> each : databases.entrySet()) {
+            SqlDatabase database = each.getValue();
+            database.serveFrom(index);
+            CommitGroupPosition position = database.position();
+            if (position.sequence() < groupCounts.getOrDefault(each.getKey(), 0L)) {
+                complete = Math.min(complete, position.appliedIndex());
+            }
+        }
+        dispatched(complete);
+        return complete;
+    }
+
+    /**
+     * Checks that each database has applied all its commit groups, after the log has been replayed up to {@code index}.
+     * A database that lacks some is marked as needing a snapshot.
+     *
+     * @param groupCounts the expected number of commit groups, by database id
+     */
+    public void requireCommitGroupCounts(Map<Long, Long> groupCounts, long index) {
+        databases.forEach((id, database) -> database.requireCommitGroupCount(groupCounts.getOrDefault(id, 0L), index));
+    }
+
+    /**
+     * Deletes the leftover files of databases that were dropped just before the previous process ended. Call it only
+     * after Raft has delivered an entry. Until then, the list of databases passed to {@link #begin} may come from a
+     * store that does not match the Raft log, and must not be trusted for deletions.
+     */
+    public void deleteDroppedFiles() throws IOException {
+        delete(id -> !databases.containsKey(id) && !dropped.contains(id));
+        pruneQuarantined();
+    }
+
+    private void pruneQuarantined() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            List<Path> damaged = files.filter(OpenDatabase::isQuarantined)
+                    .filter(file -> databases.values().stream().noneMatch(each -> file.equals(each.quarantineFile())))
+                    .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
+                    .toList();
+            for (Path file : damaged.subList(Math.min(QUARANTINED_MAX, damaged.size()), damaged.size())) {
+                Files.deleteIfExists(DatabaseFiles.sibling(file, "-wal"));
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** Creates and drops databases so that exactly {@code ids} exist, as of the current log entry. */
+    public void reconcile(Set<Long> ids) throws IOException {
+        reconcile(ids, 0);
+    }
+
+    private synchronized void reconcile(Set<Long> ids, long servingFrom) throws IOException {
+        for (long id : Set.copyOf(databases.keySet())) {
+            if (!ids.contains(id)) {
+                remove(id);
+            }
+        }
+        for (long id : ids) {
+            if (!databases.containsKey(id)) {
+                open(id, servingFrom);
+            }
+        }
+    }
+
+    private void open(long id, long servingFrom) throws IOException {
+        dropped.await(id);
+        makeDirectory();
+        if (servingFrom == 0) {
+            // remove old files: a log entry is creating this database, and all its content will follow in the log
+            delete(each -> each == id);
+        }
+        SqlDatabase opened = new SqlDatabase(file(id), id, dispatched, environment, quota);
+        if (servingFrom > 0) {
+            opened.loadPosition();
+        }
+        opened.serveFrom(servingFrom);
+        if (leadingTerm != 0) {
+            opened.lead(leadingTerm);
+        }
+        databases.put(id, opened);
+    }
+
+    private void makeDirectory() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+            DatabaseFiles.syncDirectory(directory);
+        }
+    }
+
+    private void remove(long id) {
+        SqlDatabase removed = databases.remove(id);
+        if (removed != null) {
+            dropped.add(id, () -> delete(id, removed));
+        }
+    }
+
+    private void delete(long id, SqlDatabase removed) {
+        try {
+            removed.abandon(); // no checkpoint: the file is about to be deleted
+            delete(each -> each == id);
+        } catch (IOException | RuntimeException e) {
+            log.warn(
+                    "cannot delete the files of the dropped SQL database {}; they will be deleted at the next start",
+                    Long.toHexString(id),
+                    e);
+        }
+    }
+
+    /**
+     * Returns the path at which to stage a snapshot of a database. A leftover file there is deleted at the next start.
+     */
+    public Path stagingPath(long id) throws IOException {
+        dropped.await(id);
+        makeDirectory();
+        return DatabaseFiles.sibling(file(id), COPY);
+    }
+
+    /**
+     * Installs verified snapshots, by database id, replacing any existing files. The databases serve no client until
+     * {@link #begin}. A crash may leave only some replaced, which is safe because each database file records its own
+     * applied log index.
+     */
+    public synchronized void replace(Map<Long, Path> copies) throws IOException {
+        for (Map.Entry<Long, Path> copy : copies.entrySet()) {
+            SqlDatabase replaced = databases.remove(copy.getKey());
+            if (replaced != null) {
+                replaced.close();
+            }
+            dropped.await(copy.getKey());
+            DatabaseFiles.replace(copy.getValue(), file(copy.getKey()));
+        }
+    }
+
+    /** Returns the ids of the databases that need a snapshot because they are corrupt, incomplete or diverged. */
+    public Set<Long> needingSnapshots() {
+        Set<Long> ids = new TreeSet<>();
+        databases.forEach((id, database) -> {
+            if (database.needsSnapshot()) {
+                ids.add(id);
+            }
+        });
+        return ids;
+    }
+
+    /** Returns the ids of the databases that are paused because the disk is full or after an error. */
+    public Set<Long> paused() {
+        Set<Long> ids = new TreeSet<>();
+        databases.forEach((id, database) -> {
+            if (database.isPaused()) {
+                ids.add(id);
+            }
+        });
+        return ids;
+    }
+
+    /**
+     * Reopens a paused database and applies its buffered commit groups. Must not be called on the Raft apply thread.
+     */
+    public void resume(long id) throws IOException {
+        renew(id, null, 0, null);
+    }
+
+    /**
+     * Replaces one database with a verified snapshot, while the log and the other databases continue. Must not be
+     * called on the Raft apply thread.
+     *
+     * @param copyIndex a lower bound of the snapshot's applied index
+     * @throws IOException if the snapshot is too old by now; the database then serves no client until it has a newer
+     *     one
+     */
+    public void renew(long id, Path copy, long copyIndex) throws IOException {
+        renew(id, copy, copyIndex, null);
+    }
+
+    /**
+     * Reopens a database that had stopped applying entries because its result hash differed from the leader's
+     * ({@code difference}), after a majority has confirmed this member's results. Needs no snapshot.
+     */
+    public void resumeOverrulingLeader(long id, ResultDifference difference) throws IOException {
+        renew(id, null, 0, difference);
+    }
+
+    private void renew(long id, @Nullable Path copy, long copyIndex, @Nullable ResultDifference overruled)
+            throws IOException {
+        SqlDatabase old = databases.get(id);
+        if (old == null || !old.needsSnapshot() && !old.isPaused()) {
+            return; // dropped meanwhile, or repaired by a full snapshot
+        }
+        requireBacklogComplete(old, copyIndex);
+        old.closeForReplacement();
+        if (copy != null) {
+            DatabaseFiles.replace(copy, file(id));
+        }
+        SqlDatabase renewed = new SqlDatabase(file(id), id, dispatched, environment, quota);
+        renewed.overrule(overruled);
+        renewed.loadPosition();
+        boolean taken = false;
+        renewing(renewed);
+        try {
+            transferMostBacklog(old, renewed);
+            taken = switchTo(id, old, copyIndex, renewed);
+        } finally {
+            renewing = null;
+            if (!taken) {
+                // the commit groups already handed over are lost, so the next attempt needs a newer snapshot
+                old.unapplied().discard();
+                renewed.close();
+            }
+        }
+    }
+
+    private void renewing(SqlDatabase renewed) {
+        renewing = renewed;
+        if (closing) {
+            renewed.beginShutdown();
+        }
+        if (stopped) {
+            renewed.stop();
+        }
+    }
+
+    /**
+     * Moves most of the commit groups that {@code old} buffered while out of service to the reopened instance
+     * {@code renewed}. Runs without this object's lock, because it may take long and must not block the Raft apply
+     * thread.
+     */
+    private void transferMostBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
+        long bytesMax = CATCH_UP_FACTOR_MAX * old.unapplied().bytes();
+        long given = 0;
+        while (given < bytesMax && old.unapplied().bytes() > FINAL_HANDOVER_BYTES) {
+            given += transferBacklog(old, renewed);
+        }
+    }
+
+    /**
+     * Moves one batch of the commit groups that {@code old} has buffered to the reopened instance {@code renewed}.
+     * Returns the batch's size in bytes, or 0 if nothing is left.
+     */
+    private long transferBacklog(SqlDatabase old, SqlDatabase renewed) throws IOException {
+        if (closing) {
+            throw new IOException("this member is shutting down");
+        }
+        long bytes = 0;
+        for (UnappliedCommitGroups.Entry each : old.unapplied().take()) {
+            renewed.apply(each.group(), each.bytes(), each.index(), each.term());
+            bytes += each.bytes();
+        }
+        return bytes;
+    }
+
+    private static void requireBacklogComplete(SqlDatabase old, long copyIndex) throws IOException {
+        if (old.unapplied().discardedIndex() > copyIndex) {
+            throw new IOException(
+                    "too many writes arrived to buffer while the database was unavailable; a newer snapshot is needed");
+        }
+    }
+
+    /**
+     * Moves the last commit groups that {@code old} has buffered to the reopened instance {@code renewed}, and
+     * registers {@code renewed} in its place. Holds the lock so that no newly arriving commit group is missed. Returns
+     * false if {@code old} is no longer registered.
+     */
+    private synchronized boolean switchTo(long id, SqlDatabase old, long copyIndex, SqlDatabase renewed)
+            throws IOException {
+        if (databases.get(id) != old) {
+            return false;
+        }
+        requireBacklogComplete(old, copyIndex); // check again: the buffer may have overflowed since the first check
+        long given = 1;
+        while (given > 0) {
+            given = transferBacklog(old, renewed);
+        }
+        renewed.serveFrom(dispatched.get());
+        if (leadingTerm != 0) {
+            renewed.leadershipGained(leadingTerm);
+        }
+        databases.put(id, renewed);
+        return true;
+    }
+
+    private void delete(LongPredicate ids) throws IOException {
+        delete(file -> true, ids);
+    }
+
+    private void delete(Predicate<String> names, LongPredicate ids) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Matcher name = FILE.matcher(file.getFileName().toString());
+                if (name.matches() && names.test(name.group()) && ids.test(Long.parseUnsignedLong(name.group(1), 16))) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    private Path file(long id) {
+        return DatabaseFiles.sqlFile(directory, id);
+    }
+
+    /**
+     * Queues a committed commit group for its database. Ignores it if the database was dropped.
+     *
+     * @param bytes the approximate heap size of the group while it is queued
+     */
+    public synchronized void apply(CommitGroup group, long bytes, long index, long term) {
+        SqlDatabase database = databases.get(group.database());
+        if (database != null) {
+            database.apply(group, bytes, index, term);
+        }
+    }
+
+    /** Records that all commit groups up to log index {@code index} have been passed to {@link #apply}. */
+    public void dispatched(long index) {
+        dispatched.set(index);
+    }
+
+    /** Reports that this member is the leader in {@code term}. All earlier entries must have been dispatched. */
+    public synchronized void leadershipGained(long term) {
+        leadingTerm = term;
+        databases.values().forEach(database -> database.leadershipGained(term));
+    }
+
+    public synchronized void leadershipLost() {
+        leadingTerm = 0;
+        databases.values().forEach(SqlDatabase::leadershipLost);
+    }
+
+    /**
+     * Waits until all databases have applied the entries up to {@code index}. There is no timeout, because a member may
+     * be permanently slower than the leader. Skips databases that have stopped applying, and returns early if the
+     * member is shutting down.
+     */
+    public void awaitDone(long index) {
+        long reached = Math.min(index, dispatched.get()); // Raft's internal entries are never dispatched here
+        for (SqlDatabase database : databases.values()) {
+            boolean done = false;
+            while (!done && !closing) {
+                done = database.awaitDone(reached, System.nanoTime() + POLL_NANOS);
+            }
+        }
+    }
+
+    /**
+     * Stops all waiting for the apply queues, because the member is shutting down. Unapplied entries are replayed after
+     * the restart.
+     */
+    public void closing() {
+        closing = true;
+        known().forEach(SqlDatabase::beginShutdown);
+    }
+
+    /**
+     * Makes all applied changes durable, without blocking writes.
+     *
+     * @return the log index up to which no database needs the log
+     */
+    public long persist() throws IOException {
+        long durable = dispatched.get();
+        for (SqlDatabase database : databases.values()) {
+            durable = Math.min(durable, database.persist());
+        }
+        return durable;
+    }
+
+    /** Closes the files of idle databases. Should be called periodically, from any thread. */
+    public void closeIdle() {
+        long open = databases.values().stream().filter(SqlDatabase::isOpen).count();
+        long idleNanos = open > OPEN_KEPT ? SHORT_IDLE_NANOS : SqlDatabase.IDLE_NANOS_MAX;
+        databases.values().forEach(database -> database.closeIfIdleLater(idleNanos));
+    }
+
+    /**
+     * Waits until all queued log entries are applied, then closes all databases. Does not wait for a database that has
+     * stopped applying entries because of an error.
+     */
+    public void finish() {
+        awaitDone(dispatched.get());
+        close();
+    }
+
+    /** Stops applying entries after a disk error. Nothing is written after the entries in progress. */
+    public void stop() {
+        stopped = true;
+        known().forEach(SqlDatabase::stop);
+    }
+
+    private Stream<SqlDatabase> known() {
+        return Stream.concat(Stream.ofNullable(renewing), databases.values().stream());
+    }
+
+    @Override
+    public void close() {
+        databases.values().forEach(stopped ? SqlDatabase::abandon : SqlDatabase::close);
+        databases.clear();
+        dropped.awaitAll();
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorlite.internal.sql.write;
+
+import io.quorlite.internal.command.SqlStatement;
+import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.sql.common.ResultHash;
+import io.quorlite.internal.sql.common.SessionMemory;
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.SqlResult;
+import io.quorlite.internal.sql.statement.StatementExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements of a client's transaction, and a hash of the results that the client received. Used for optimistic
+ * validation: if replaying the statements on a newer database state gives the same results, the transaction can
+ * continue on that state and stay serializable. Not thread-safe.
+ */
+public final class TransactionTranscript {
+    /** The maximum size of the recorded SQL strings and parameters. A larger transaction cannot be replayed. */
+    private static final long BYTES_MAX = 2 * LeaderTransaction.BYTES_MAX;
+
+    private static final int STATEMENT_OVERHEAD_BYTES = 64;
+
+    private record RecordedStatement(String sql, List<SqlValue> parameters, long timeMillis, boolean rowids) {}
+
+    private final long seed;
+    private final SessionState sessionState;
+    private final SessionMemory.Account account;
+    private final List<RecordedStatement> statements = new ArrayList<>();
+    private final ResultHash resultHash = new ResultHash(0);
+    private long bytes;
+    private boolean rowids = true;
+
+    /**
+     * Creates an empty transcript with no memory limit.
+     *
+     * @param seed the seed of all random values in the transaction
+     * @param sessionState the session's {@code last_insert_rowid()} and {@code changes()} at the start
+     */
+    TransactionTranscript(long seed, SessionState sessionState) {
+        this(seed, sessionState, SessionMemory.unlimited());
+    }
+
+    /**
+     * Creates an empty transcript.
+     *
+     * @param account charged for the transaction's statements and results
+     */
+    public TransactionTranscript(long seed, SessionState sessionState, SessionMemory.Account account) {
+        this.account = account;
+        this.seed = seed;
+        this.sessionState = sessionState;
+    }
+
+    SessionMemory.Account account() {
+        return account;
+    }
+
+    /** Returns the approximate heap size of the recorded statements. */
+    public long heldBytes() {
+        return Math.min(bytes, BYTES_MAX);
+    }
+
+    public long seed() {
+        return seed;
+    }
+
+    public SessionState sessionState() {
+        return sessionState;
+    }
+
+    /**
+     * Sets whether the client receives {@link SqlResult#lastRowid} for the following statements. If not, rowids are
+     * left out of the result hash, so a replay that assigns different rowids causes no conflict.
+     */
+    public void setReturnRowids(boolean returnRowids) {
+        rowids = returnRowids;
+    }
+
+    public boolean returnsRowids() {
+        return rowids;
+    }
+
+    /** Returns whether {@code test} holds for every SQL string that {@link #replay} would run. */
+    boolean allMatch(Predicate<String> test) {
+        for (RecordedStatement statement : statements) {
+            if (!test.test(statement.sql)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether all statements were recorded, so that the transaction can be replayed. */
+    boolean isComplete() {
+        return bytes <= BYTES_MAX;
+    }
+
+    /**
+     * Executes a statement, and records it with its result or SQL error. Other failures, such as a cancellation, are
+     * not recorded: they change nothing and would not recur in a replay.
+     */
+    public SqlResult executeAndRecord(
+            StatementExecutor executor, String sql, List<SqlValue> parameters, long timeMillis) throws SqlFailure {
+        SqlResult result;
+        try {
+            // Look up the statement's traits on every execution, because the schema may have changed.
+            result = executor.execute(executor.traits(sql), parameters, timeMillis, statements.size());
+        } catch (SqlFailure failure) {
+            if (failure.kind() == SqlFailure.Kind.STATEMENT) {
+                add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+                resultHash.ended(failure.code(), 0);
+            }
+            throw failure;
+        }
+        add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+        if (result.rows() != null) {
+            result.rows().rows().forEach(resultHash::row);
+        }
+        if (rowids) {
+            resultHash.row(new @Nullable Object[] {result.lastRowid()});
+        }
+        resultHash.ended(0, result.changes());
+        return result;
+    }
+
+    private void add(RecordedStatement statement) {
+        bytes += STATEMENT_OVERHEAD_BYTES;
+        for (SqlValue parameter : statement.parameters) {
+            bytes += parameter.bytes();
+        }
+        if (statements.isEmpty() || !statement.sql.equals(statements.get(statements.size() - 1).sql)) {
+            bytes += SqlStatement.textBytes(statement.sql);
+        }
+        if (isComplete()) {
+            statements.add(statement);
+        }
+    }
+
+    /**
+     * Replays all recorded statements.
+     *
+     * @throws SqlFailure a conflict, if the results differ from the original ones
+     */
+    void replay(StatementExecutor executor) throws SqlFailure {
+        TransactionTranscript replayed = new TransactionTranscript(seed, sessionState);
+        for (RecordedStatement statement : statements) {
+            replayed.setReturnRowids(statement.rowids);
+            long usedBytes = account.usedBytes();
+            try {
+                replayed.executeAndRecord(executor, statement.sql, statement.parameters, statement.timeMillis);
+            } catch (SqlFailure failure) {
+                switch (failure.kind()) {
+                    case STATEMENT -> {} // recorded in the hash, as in the original run
+                    case REFUSED, TOO_LARGE, ENDED ->
+                        throw failure.code() == 0
+                                ? changed()
+                                : SqlFailure.conflict("cannot replay the transaction: "
+                                        // a conflict, because the statement did not fail like this the first time
+                                        + failure.getMessage());
+                    default -> throw failure;
+                }
+            } finally {
+                // release the memory of the replayed rows, which are needed only for the hash
+                account.settle(usedBytes);
+            }
+        }
+        if (!isComplete() || replayed.resultHash.value() != resultHash.value()) {
+            throw changed();
+        }
+    }
+
+    private static SqlFailure changed() {
+        return SqlFailure.conflict(
+                "serialization conflict: another transaction changed data that this transaction had read; retry it");
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorlite.internal.statemachine;
+
+import io.quorlite.internal.command.CommitGroup;
+import io.quorlite.internal.system.DatabaseRecord;
+import io.quorlite.internal.system.SystemTable;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key-value state machine's bookkeeping of the SQL databases: which ones exist, and how many commit groups (batches
+ * of SQL transactions) the log has delivered for each. A database file that has applied fewer is incomplete. This class
+ * does not apply the commit groups. Used only by the apply thread.
+ */
+final class CommitGroupCounts {
+    private final SystemStore store;
+    private final StateHash hash;
+    private final TreeMap<String, Long> ids = new TreeMap<>(); // database id by record name
+    private final TreeMap<Long, Long> counts = new TreeMap<>(); // commit group count by database id
+    private long changes;
+
+    /**
+     * Loads the SQL databases and their commit group counts from the system records.
+     *
+     * @param records the in-memory system records; this constructor removes the count records from them, because those
+     *     change with every SQL commit and no other reader needs them
+     */
+    CommitGroupCounts(SystemStore store, SystemTable records, StateHash hash) {
+        this.store = store;
+        this.hash = hash;
+        for (SystemRecord record : records.list(DatabaseRecord.PREFIX)) {
+            long id = DatabaseRecord.decode(record).id();
+            ids.put(record.name(), id);
+            counts.put(id, 0L);
+        }
+        for (SystemRecord count : records.list(DatabaseRecord.COUNT_PREFIX)) {
+            counts.replace(
+                    Long.parseUnsignedLong(count.name().substring(DatabaseRecord.COUNT_PREFIX.length()), 16),
+                    count.version());
+            records.change(new SystemTxn.Change(count.name(), null));
+        }
+        records.publish();
+    }
+
+    /** Returns the number of commit groups of each database, by id. */
+    SortedMap<Long, Long> counts() {
+        return new TreeMap<>(counts);
+    }
+
+    /** Returns how often a database was created or dropped since this instance was created. */
+    long changes() {
+        return changes;
+    }
+
+    Outcome order(CommitGroup group) {
+        Long count = counts.get(group.database());
+        if (count != null && group.sequence() == count + 1) { // otherwise the commit group is a no-op
+            counts.put(group.database(), group.sequence());
+            store.saveRecord(new SystemRecord(DatabaseRecord.countOf(group.database()), Bytes.EMPTY, group.sequence()));
+            hash.commitGroup(group.database(), group.sequence(), group.resultHash());
+        }
+        return new Outcome.CommitGroupOrdered(group);
+    }
+
+    void saved(SystemRecord record) {
+        if (!record.name().startsWith(DatabaseRecord.PREFIX)) {
+            return;
+        }
+        long id = DatabaseRecord.decode(record).id();
+        Long former = ids.put(record.name(), id);
+        if (former == null || former != id) {
+            forget(former);
+            counts.put(id, 0L);
+            changes++;
+        }
+    }
+
+    void deleted(String record) {
+        Long id = ids.remove(record);
+        if (id != null) {
+            forget(id);
+            changes++;
+        }
+    }
+
+    private void forget(@Nullable Long id) {
+        if (id != null) {
+            counts.remove(id);
+            store.deleteRecord(DatabaseRecord.countOf(id));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorlite.internal.storage.directory;
+
+import io.quorlite.internal.kvstore.ClusterReassignment;
+import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.raft.StoppedMember;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts a stopped member into the only member of a new cluster, to recover from quorum loss. Replaces the identity
+ * file first, which is the commit point, then converts the database and the Raft log. After a crash, the next start
+ * repeats the conversion. Stateless.
+ */
+final class SingleNodeRecovery {
+    private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);
+
+    /** A test hook, called with the name of each completed step. */
+    interface StepHook {
+        void passed(String step) throws IOException;
+    }
+
+    private SingleNodeRecovery() {}
+
+    static void formNewGroup(DataDirectory data, long newClusterId, StepHook stepHook) throws IOException {
+        if (newClusterId == 0) {
+            throw new IllegalArgumentException("the new cluster ID must not be 0");
+        }
+        MemberIdentity before = data.identity();
+        if (before.clusterId() != newClusterId) {
+            StoppedMember.Position position = log(data).position(); // detects corruption before anything changes
+            log.warn(
+                    "{} leaves cluster {} and becomes the only member of cluster {} lastTerm={} lastIndex={}",
+                    before.name(),
+                    MemberIdentity.hex(before.clusterId()),
+                    MemberIdentity.hex(newClusterId),
+                    position.lastTerm(),
+                    position.lastIndex());
+            data.saveOldIdentity();
+            stepHook.passed("old identity kept");
+            data.replaceIdentity(before.ofSurvivor(newClusterId));
+            stepHook.passed("new identity");
+        }
+        complete(data, stepHook);
+    }
+
+    /** Completes a conversion to a single-node cluster that a crash interrupted. Does nothing if none is pending. */
+    static void complete(DataDirectory data) throws IOException {
+        complete(data, step -> {});
+    }
+
+    private static void complete(DataDirectory data, StepHook stepHook) throws IOException {
+        MemberIdentity identity = data.identity();
+        if (!identity.survivorPending()) {
+            return;
+        }
+        StorePosition position = ClusterReassignment.reassign(data.database(), identity.clusterId());
+        stepHook.passed("database");
+        StoppedMember member = log(data);
+        CommitGroupRecount.run(data, member, position.appliedIndex());
+        member.becomeSurvivor(position.appliedIndex(), position.appliedTerm());
+        stepHook.passed("log");
+        data.replaceIdentity(identity.survivorDone());
+        log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
+    }
+
+    /** Returns offline access to the Raft log in {@code data}. */
+    static StoppedMember log(DataDirectory data) {
+        MemberIdentity identity = data.identity();
+        return new StoppedMember(data.raft(), identity.self(), identity.initialMembers());
+    }
+}

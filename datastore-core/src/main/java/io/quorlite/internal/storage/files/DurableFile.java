@@ -1,0 +1,95 @@
+package io.quorlite.internal.storage.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/**
+ * Changes to small files that are synced before the method returns. A file is replaced atomically by renaming a
+ * temporary file, which gets its permissions before any content is written.
+ */
+public final class DurableFile {
+    public static final String OWNER_ONLY = "rw-------";
+    public static final String READABLE = "rw-r--r--";
+
+    private DurableFile() {}
+
+    /** Atomically creates or replaces a file, with the process's default permissions. The directory must exist. */
+    public static void replace(Path file, byte[] content) throws IOException {
+        write(file, content);
+    }
+
+    public static void replace(Path file, String text) throws IOException {
+        write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Atomically creates or replaces a file.
+     *
+     * @param permissions in {@code ls} notation, such as {@code rw-------}
+     */
+    public static void replace(Path file, String text, String permissions) throws IOException {
+        write(
+                file,
+                text.getBytes(StandardCharsets.UTF_8),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+    }
+
+    private static void write(Path file, byte[] content, FileAttribute<?>... permissions) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary); // a crash may have left this temporary file behind, with other permissions
+        try (FileChannel channel = FileChannel.open(
+                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions)) {
+            ByteBuffer rest = ByteBuffer.wrap(content);
+            while (rest.hasRemaining()) {
+                channel.write(rest);
+            }
+            channel.force(true);
+        }
+        rename(temporary, file);
+    }
+
+    /** Atomically and durably renames a file within its directory, replacing any existing target. */
+    public static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectoryOf(to);
+    }
+
+    public static void delete(Path file) throws IOException {
+        if (Files.deleteIfExists(file)) {
+            syncDirectoryOf(file);
+        }
+    }
+
+    /** Creates a directory with owner-only permissions, unless it exists. */
+    public static void makePrivateDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            syncDirectoryOf(directory);
+        }
+    }
+
+    /** Syncs the parent directory, which makes the creation, renaming or deletion of {@code file} durable. */
+    public static void syncDirectoryOf(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null) {
+            syncDirectory(directory);
+        }
+    }
+
+    /** Syncs {@code directory}, which makes the creation, renaming and deletion of its entries durable. */
+    public static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorlite.internal.storage.sqlite;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+
+/**
+ * A read-only connection with its prepared statements. Not thread-safe: one thread borrows it at a time.
+ *
+ * @param <R> the type that reads the tables on this connection
+ */
+public final class ReadConnection<R> implements AutoCloseable {
+    private final Connection connection;
+    private final R reader;
+    private final PreparedStatement begin;
+    private final PreparedStatement end;
+
+    private int queries;
+
+    ReadConnection(Connection connection, Tables<R> tables) throws SQLException {
+        this.connection = connection;
+        this.begin = connection.prepareStatement("BEGIN");
+        this.end = connection.prepareStatement("COMMIT");
+        this.reader = tables.reader(connection, this::beforeQuery);
+    }
+
+    public R reader() {
+        return reader;
+    }
+
+    /**
+     * Counts the queries of the current read operation, and begins an SQLite transaction before the second. An explicit
+     * transaction makes several queries cheaper, but only slows down a single one. The first query may therefore see an
+     * older state than the later ones.
+     */
+    private void beforeQuery() {
+        if (queries == 1) {
+            execute(begin, "beginning a read transaction");
+        }
+        queries++;
+    }
+
+    /** Ends a read, and its transaction if one was begun. */
+    public void end() {
+        boolean transaction = queries > 1;
+        queries = 0;
+        if (transaction) {
+            execute(end, "ending a read transaction");
+        }
+    }
+
+    private static void execute(PreparedStatement statement, String attempted) {
+        try {
+            statement.execute();
+        } catch (SQLException e) {
+            throw StorageException.of(attempted, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            throw StorageException.of("closing a read connection", e);
+        }
+    }
+}

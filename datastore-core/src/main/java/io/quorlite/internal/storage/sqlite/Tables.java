@@ -1,0 +1,20 @@
+package io.quorlite.internal.storage.sqlite;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The schema of a state machine's database: how its tables are created, migrated and read.
+ *
+ * @param <R> the type that reads the tables on one connection, with its prepared statements
+ */
+public interface Tables<R> {
+    /** Creates the tables in a new database, within the open transaction. */
+    void create(Connection connection) throws SQLException;
+
+    /** Checks that an existing database has a known schema, and migrates an older one in its own transaction. */
+    void update(Connection connection) throws SQLException;
+
+    /** Prepares a reader, whose statements close with the connection. It runs {@code beforeQuery} before each query. */
+    R reader(Connection connection, Runnable beforeQuery) throws SQLException;
+}

@@ -1,0 +1,52 @@
+package io.quorlite.internal.watch;
+
+import io.quorlite.internal.mvcc.ResultMemory;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.watch.WatchEvent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the previous key-value pairs ({@code prevKv}) for the watch events of one revision, up to a memory limit. The
+ * limit is needed because one small range deletion can remove more data than fits in the heap. Not thread-safe.
+ */
+final class LimitedPrevious implements PreviousVersions {
+    private final PreviousVersions source;
+    private final long bytesMax;
+    private long bytes;
+    private boolean exceeded;
+
+    LimitedPrevious(PreviousVersions source, long bytesMax) {
+        this.source = source;
+        this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public @Nullable KeyValue before(Bytes key, long mainRevision) {
+        if (bytes > bytesMax) {
+            exceeded = true;
+            return null;
+        }
+        KeyValue before = source.before(key, mainRevision);
+        bytes += before == null ? 0 : ResultMemory.bytesOf(1, before.value().length());
+        return before;
+    }
+
+    /** Returns whether an event's previous key-value pair was not loaded because the memory limit was reached. */
+    boolean isExceeded() {
+        return exceeded;
+    }
+
+    /**
+     * Returns whether the watcher requested previous versions and one of its events at {@code mainRevision} lacks one.
+     */
+    static boolean isIncomplete(Watcher watcher, List<WatchEvent> events, long mainRevision) {
+        return watcher.request.prevKv()
+                && events.stream()
+                        .map(WatchEvent::event)
+                        .anyMatch(event -> event.kv().modRevision() == mainRevision
+                                && event.prevKv() == null
+                                && !EventMatcher.isCreate(event));
+    }
+}

@@ -1,4 +1,0 @@
-package io.quorlite.raft.transport;
-
-/** A call that awaits its response. */
-record PendingCall(long requestId, int kind, long deadlineNanos, ReplyListener listener) {}

@@ -1,9 +1,0 @@
-package io.quorlite.roles;
-
-/**
- * A role change that {@link RolePlanner} has chosen. If {@code role} is a joining member's current role, the change
- * only marks that member as joined.
- *
- * @param reason an explanation for logs and operators
- */
-public record RoleChange(long memberId, Role role, String reason) {}

@@ -1,0 +1,266 @@
+package io.quorlite.internal.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.internal.raft.memory.MemoryGroup;
+import io.quorlite.internal.raft.memory.MemoryReplication;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.members.Release;
+import io.quorlite.members.VersionSkewException;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.system.SystemTxn;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests version handling on three members, some of which run release 0.1, in one thread with a fake clock. */
+class VersionKeeperTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 3)
+            .mapToObj(id -> new Member(id, "n" + id, new PeerAddress("127.0.0.1", (int) id), false))
+            .toList());
+    private final MapRecords records = new MapRecords();
+    private final TreeMap<Long, MemoryReplication> running = new TreeMap<>();
+    private final TreeMap<Long, VersionKeeper> keepers = new TreeMap<>();
+    private final TreeMap<Long, ClusterVersion> versions = new TreeMap<>();
+    private final Set<Long> founding = new TreeSet<>();
+    private long nowMillis;
+    private long drawn;
+
+    /** Starts a member that runs this release. */
+    private ClusterVersion start(long id) {
+        return start(id, Release.FIRST);
+    }
+
+    private ClusterVersion start(long id, Release without) {
+        MemoryReplication member = older(id);
+        StoredVersion stored = new StoredVersion(records, without);
+        ClusterVersion version = stored.view();
+        versions.put(id, version);
+        keepers.put(
+                id,
+                new VersionKeeper(
+                        member,
+                        records,
+                        stored,
+                        () -> founding.contains(id),
+                        release -> founding.remove(id),
+                        () -> ++drawn,
+                        () -> TimeUnit.MILLISECONDS.toNanos(nowMillis)));
+        return version;
+    }
+
+    /** Starts a member that behaves like release 0.1, which reports no version. */
+    private MemoryReplication older(long id) {
+        MemoryReplication before = running.remove(id);
+        if (before != null) {
+            before.close();
+        }
+        MemoryReplication member = group.member(id, Runnable::run);
+        member.start(new IdleReplica());
+        running.put(id, member);
+        return member;
+    }
+
+    private void pass(Duration time) {
+        for (long end = nowMillis + time.toMillis(); nowMillis < end; ) {
+            nowMillis += VersionKeeper.TICK_MILLIS;
+            keepers.values().forEach(VersionKeeper::tick);
+            versions.values().forEach(ClusterVersion::changed);
+        }
+    }
+
+    private VersionKeeper keeper(long id) {
+        VersionKeeper keeper = keepers.get(id);
+        if (keeper == null) {
+            throw new IllegalStateException("n" + id + " does not run");
+        }
+        return keeper;
+    }
+
+    @Test
+    void newClusterGetsCurrentVersionOnceAllMembersReportIt() {
+        founding.addAll(List.of(1L, 2L, 3L));
+        ClusterVersion version = start(1);
+        CompletableFuture<Boolean> reached = version.reaches(0, 2);
+        start(2);
+        pass(Duration.ofSeconds(60));
+        assertThat(version.isAtLeast(0, 2)).as("with a member to come").isFalse();
+        assertThat(records.get(VersionPoll.RECORD)).as("asked in vain").isEmpty();
+
+        start(3);
+        pass(Duration.ofSeconds(1));
+
+        assertThat(version.isAtLeast(0, 3)).isTrue();
+        assertThat(version.isAtLeast(0, 1)).isTrue();
+        assertThat(version.isAtLeast(0, 4)).isFalse();
+        assertThat(version.isAtLeast(1, 0)).isFalse();
+        assertThat(reached).isCompletedWithValue(true);
+        assertThat(founding).isEmpty();
+    }
+
+    @Test
+    void newClusterWithRelease01MemberStaysAtFirstVersion() {
+        founding.addAll(List.of(1L, 2L));
+        ClusterVersion version = start(1);
+        start(2);
+        older(3);
+        pass(Duration.ofSeconds(15));
+        assertThat(founding).isEmpty();
+        assertThat(version.current()).isEqualTo(Release.FIRST);
+        assertThat(version.reaches(0, 2)).isCompletedWithValue(false);
+
+        start(3);
+        pass(Duration.ofSeconds(15));
+
+        assertThat(version.current()).as("before anybody asked for it").isEqualTo(Release.FIRST);
+    }
+
+    @Test
+    void newClusterWithMemberOfPreviousReleaseStartsAtThatRelease() {
+        founding.addAll(List.of(1L, 2L));
+        ClusterVersion version = start(1);
+        start(2);
+        older(3);
+        pass(Duration.ofSeconds(1));
+        MemberRelease answer = new MemberRelease(new Release(0, 2), VersionPoll.currentNumber(records));
+        records.commit(SystemTxn.put(MemberRelease.recordName(3), answer.encode()))
+                .join();
+
+        pass(PATIENCE);
+
+        assertThat(version.current()).isEqualTo(new Release(0, 2));
+        assertThat(founding).isEmpty();
+    }
+
+    /** The other members join before the version record exists, and one of them may already be the leader. */
+    @Test
+    void soleFounderRecordsItsVersionEvenAsFollower() {
+        ClusterVersion other = start(1);
+        start(2);
+        founding.add(3L);
+        start(3, Release.THIS);
+
+        pass(Duration.ofSeconds(1));
+
+        assertThat(other.current()).isEqualTo(Release.THIS);
+        assertThat(founding).isEmpty();
+    }
+
+    @Test
+    void raisesVersionOnlyIfAllMembersCurrentlyRunThisRelease() {
+        ClusterVersion version = start(1);
+        List<Release> heard = new ArrayList<>();
+        version.listen(() -> heard.add(version.current()));
+        start(2);
+        start(3);
+        pass(Duration.ofSeconds(1));
+        assertThat(version.of(3)).contains(Release.THIS);
+        keepers.remove(3L); // simulates a downgrade; the member's report remains
+
+        CompletableFuture<Void> early = keeper(2).raise(PATIENCE);
+        pass(PATIENCE.plusSeconds(1));
+
+        assertThatThrownBy(early::join).hasMessageContaining("n3 has not confirmed running version " + Release.THIS);
+        assertThat(version.current()).isEqualTo(Release.FIRST);
+
+        start(3);
+        CompletableFuture<Void> raised = keeper(2).raise(PATIENCE);
+        pass(Duration.ofSeconds(1));
+        assertThat(raised).isCompleted();
+        assertThat(heard).containsExactly(Release.THIS);
+        assertThat(keeper(3).raise(PATIENCE)).as("again").isNotDone();
+        pass(Duration.ofSeconds(1));
+        assertThat(heard).hasSize(1);
+    }
+
+    @Test
+    void concurrentRaisesBothSucceed() {
+        start(1);
+        start(2);
+        start(3);
+
+        List<CompletableFuture<Void>> all =
+                List.of(keeper(1).raise(PATIENCE), keeper(2).raise(PATIENCE));
+        pass(PATIENCE);
+
+        assertThat(all).allMatch(CompletableFuture::isDone).noneMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void raiseFailsInTimeWithoutLeaderOrOnStop() {
+        start(1);
+        start(2);
+        older(3);
+        CompletableFuture<Void> leaderless = keeper(1).raise(PATIENCE);
+        CompletableFuture<Void> closed = keeper(2).raise(PATIENCE);
+
+        keeper(2).stop(new IllegalStateException("closed"));
+        group.depose();
+        pass(PATIENCE);
+
+        assertThatThrownBy(leaderless::join).hasMessageContaining("no leader");
+        assertThatThrownBy(closed::join).hasMessageContaining("closed");
+    }
+
+    @Test
+    void reachesCompletesAsSoonAsRecordHasVersion() {
+        ClusterVersion version = start(1);
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.2"))).join();
+
+        assertThat(version.reaches(0, 2)).isCompletedWithValue(true);
+    }
+
+    @Test
+    void cleansUpVersionReportOfRemovedMember() {
+        start(1);
+        pass(Duration.ofSeconds(1));
+
+        assertThat(keeper(1).leftOf(Set.of(1L, 9L)))
+                .containsExactly(new SystemTxn.Change("version/member/0000000000000001", null));
+    }
+
+    @Test
+    void onlySameOrNextReleaseIsCompatibleWithCluster() throws Exception {
+        Release previous = new Release(0, 2);
+        Release next = new Release(0, 4);
+        assertThat(Release.FIRST.obstacle(Release.FIRST)).isNull();
+        assertThat(Release.THIS.obstacle(previous)).isNull();
+        assertThat(Release.THIS.obstacle(Release.FIRST))
+                .isEqualTo(
+                        "version 0.3 does not work with a cluster of version 0.1: an upgrade cannot skip a minor version;"
+                                + " upgrade to version 0.2 first");
+        assertThat(Release.THIS.obstacle(next))
+                .isEqualTo("version 0.3 cannot read the data of a cluster of version 0.4; install version 0.4");
+
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.4"))).join();
+        assertThatThrownBy(() -> new ClusterVersion(records, Release.FIRST).require())
+                .isInstanceOf(VersionSkewException.class);
+    }
+
+    @Test
+    void currentReleaseMatchesPomVersion() throws Exception {
+        String pom = Files.readString(Path.of(System.getProperty("basedir", "."), "pom.xml"));
+        Matcher version = Pattern.compile("<version>([^<]+)</version>").matcher(pom);
+        assertThat(version.find()).isTrue();
+
+        assertThat(Release.of(version.group(1))).contains(Release.THIS);
+        assertThat(Release.of("development")).isEmpty();
+        assertThat(Release.of("10.12.3")).contains(new Release(10, 12));
+    }
+}

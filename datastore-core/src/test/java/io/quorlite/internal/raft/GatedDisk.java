@@ -1,0 +1,83 @@
+package io.quorlite.internal.raft;
+
+import io.quorlite.internal.raft.log.Disk;
+import io.quorlite.internal.raft.log.DiskFile;
+import io.quorlite.internal.raft.state.RaftConfig;
+import io.quorlite.replication.Replication;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Wraps the real disk, and blocks writes to log segments while the gate is shut. */
+public final class GatedDisk {
+    private final AtomicInteger waiting = new AtomicInteger();
+    private volatile CountDownLatch gate = new CountDownLatch(0);
+
+    /** Creates a replicated log on this disk. */
+    public Replication log(RaftConfig config) {
+        return new RaftReplication(
+                config, new RaftEnvironment(disk(), RaftEnvironment.REAL.transports(), RaftEnvironment.REAL.timers()));
+    }
+
+    public void shut() {
+        gate = new CountDownLatch(1);
+    }
+
+    public void open() {
+        gate.countDown();
+    }
+
+    /** Returns the number of blocked writes. */
+    public int waiting() {
+        return waiting.get();
+    }
+
+    Disk disk() {
+        return proxy(Disk.class, Disk.local(), false);
+    }
+
+    private <T> T proxy(Class<T> type, T real, boolean gated) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    if (gated && method.getName().equals("write")) {
+                        pass();
+                    }
+                    Object result = call(real, method, arguments);
+                    return result instanceof DiskFile file
+                            ? proxy(
+                                    DiskFile.class,
+                                    file,
+                                    String.valueOf(arguments[0]).endsWith(".segment"))
+                            : result;
+                }));
+    }
+
+    /** Waits uninterruptibly for the gate to open, like a blocking system call. */
+    private void pass() {
+        boolean interrupted = false;
+        waiting.incrementAndGet();
+        for (boolean passed = false; !passed; ) {
+            try {
+                gate.await();
+                passed = true;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        waiting.decrementAndGet();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Object call(Object real, Method method, Object[] arguments) throws Throwable {
+        try {
+            method.setAccessible(true);
+            return method.invoke(real, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorlite.internal.simulation;
+
+import io.quorlite.internal.kvstore.SqliteStore;
+import io.quorlite.internal.kvstore.Store;
+import io.quorlite.internal.storage.bundle.Bundle;
+import io.quorlite.system.SystemRecord;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Creates SQLite stores that lose unpersisted changes in a simulated power loss, so that the log is replayed onto an
+ * older database. Not thread-safe.
+ */
+final class PowerLossStores implements Store.Factory {
+    @Override
+    public Store open(Path file, int readConnections, Consumer<Throwable> fatal) throws IOException {
+        Store real = SqliteStore.FACTORY.open(file, readConnections, fatal);
+        keep(real, file);
+        return (Store) Proxy.newProxyInstance(
+                Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
+                    try {
+                        Object result = method.invoke(real, arguments);
+                        if (method.getName().equals("persist")) {
+                            keep(real, file);
+                        }
+                        return result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    @Override
+    public void install(Path copy, Path file) throws IOException {
+        SqliteStore.FACTORY.install(copy, file);
+    }
+
+    @Override
+    public Bundle appendedDatabases(Path copy) throws IOException {
+        return SqliteStore.FACTORY.appendedDatabases(copy);
+    }
+
+    @Override
+    public List<SystemRecord> records(Path copy) throws IOException {
+        return SqliteStore.FACTORY.records(copy);
+    }
+
+    /** Saves the store's current contents as its durable state. */
+    private static void keep(Store store, Path file) throws IOException {
+        Files.deleteIfExists(persisted(file));
+        store.copyTo(persisted(file));
+    }
+
+    /** Simulates a power loss: reverts {@code file} to its durable state, except in a random quarter of the calls. */
+    void losePower(Path file, Random random) throws IOException {
+        if (random.nextInt(4) != 0 && Files.exists(persisted(file))) {
+            Files.deleteIfExists(file.resolveSibling(file.getFileName() + "-wal"));
+            Files.deleteIfExists(file.resolveSibling(file.getFileName() + "-shm"));
+            Files.copy(persisted(file), file, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private static Path persisted(Path file) {
+        return file.resolveSibling("persisted");
+    }
+}

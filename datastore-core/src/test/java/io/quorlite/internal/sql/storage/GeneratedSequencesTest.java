@@ -1,0 +1,96 @@
+package io.quorlite.internal.sql.storage;
+
+import io.quorlite.internal.simulation.Simulation;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.SqliteComparison;
+import io.quorlite.testing.Effort;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import io.quorlite.testing.Seeds;
+import io.quorlite.testing.SingleJdk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that randomly generated schemas and statements behave the same on three members as in plain SQLite. */
+@RealTime
+@SafetyVerdict
+@SingleJdk
+@Full
+class GeneratedSequencesTest {
+    private static final int SEQUENCES = 5_000;
+    private static final int STATEMENTS = 25;
+
+    /**
+     * The number of clusters that run sequences in parallel. A statement spends more time waiting for thread switches
+     * than executing.
+     */
+    private static final int GROUPS = 3;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void generatedSequencesMatchPlainSqlite() throws Exception {
+        // Each sequence takes about 10 ms, so the effort factor is applied twice to keep the default run short.
+        int sequences = Effort.of(Effort.of(SEQUENCES));
+        ExecutorService threads = Executors.newFixedThreadPool(GROUPS);
+        try {
+            AtomicInteger next = new AtomicInteger();
+            List<Future<?>> runs = new ArrayList<>();
+            for (int i = 0; i < GROUPS; i++) {
+                Path own = Files.createDirectory(directory.resolve("group-" + i));
+                runs.add(threads.submit(() -> {
+                    run(own, next, sequences);
+                    return null;
+                }));
+            }
+            for (Future<?> run : runs) {
+                run.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Runs unclaimed sequences on one cluster until none is left. */
+    private static void run(Path directory, AtomicInteger next, int sequences) throws Exception {
+        try (InMemoryCluster group = new InMemoryCluster(directory)) {
+            List<SessionSource> members = group.sources();
+            for (int i = next.getAndIncrement(); i < sequences; i = next.getAndIncrement()) {
+                long seed = Seeds.first() + i;
+                try (SqliteComparison both =
+                        new SqliteComparison(members.get(0).open(), directory.resolve("plain.db"))) {
+                    sequence(seed, both, members);
+                } catch (AssertionError e) {
+                    next.set(sequences); // stop the other clusters
+                    throw new AssertionError("seed " + seed, e);
+                }
+            }
+        }
+    }
+
+    private static void sequence(long seed, SqliteComparison both, List<SessionSource> members) throws Exception {
+        SequenceGenerator generator = new SequenceGenerator(new Simulation(seed));
+        for (int i = 0; i < STATEMENTS; i++) {
+            SequenceGenerator.Generated drawn = generator.next();
+            both.run(drawn.sql(), drawn.values());
+        }
+        both.run("COMMIT");
+        for (SessionSource member : members) {
+            try (Session reading = member.open()) {
+                both.compareTables(reading);
+            }
+        }
+        both.clear();
+    }
+}

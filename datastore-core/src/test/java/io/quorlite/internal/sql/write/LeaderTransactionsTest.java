@@ -1,0 +1,372 @@
+package io.quorlite.internal.sql.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.internal.command.SqlStatement.SessionState;
+import io.quorlite.internal.sql.common.ReadBarrier;
+import io.quorlite.internal.sql.common.SqlFailure.Kind;
+import io.quorlite.internal.sql.common.WriteRejection;
+import io.quorlite.internal.sql.session.SqlSession;
+import io.quorlite.internal.sql.statement.SqlReaders;
+import io.quorlite.internal.sql.storage.InMemoryMember;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that transactions stay atomic under cancellation, leader changes, full disks and constraint failures. */
+@RealTime
+@SafetyVerdict
+class LeaderTransactionsTest extends LeaderTestBase {
+    private static final String ENDLESS_INSERT =
+            "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n";
+
+    /** The statements replayed before the cancellation must not be committed without the rest. */
+    @Test
+    void transactionCancelledDuringReplayStaysAtomic() throws Exception {
+        write("CREATE TABLE n AS SELECT 1 AS n");
+        ScheduledTransaction thinker = newTransaction();
+        run(thinker, "INSERT INTO t(b) VALUES ('first')");
+        run(
+                thinker,
+                "INSERT INTO t(b) WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < (SELECT n FROM n))"
+                        + " SELECT max(i) FROM c");
+        write("UPDATE n SET n = 1000000000000");
+        cancelled(() -> run(thinker, "SELECT 1"), thinker);
+        Future<?> committed = clients.submit(() -> {
+            transactions.commit(thinker);
+            return null;
+        });
+        cancelled(committed, thinker, Kind.CONFLICT); // CANCELLED would imply that the commit can be retried
+        assertThat(rows("SELECT b FROM t")).isEmpty();
+    }
+
+    /** An interrupted write makes SQLite roll back everything, so no savepoint is left to roll back to. */
+    @Test
+    void stepDownDuringReplayCausesConflict() throws Exception {
+        write("CREATE TABLE n AS SELECT 1 AS n");
+        ScheduledTransaction thinker = newTransaction();
+        run(thinker, "INSERT INTO t(b) VALUES ('first')");
+        run(
+                thinker,
+                "INSERT INTO t(b) WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < (SELECT n FROM n))"
+                        + " SELECT max(i) FROM c");
+        write("UPDATE n SET n = 1000000000000");
+        CountDownLatch repeating = new CountDownLatch(1);
+        replica.database().writer().addUpdateListener((type, database, table, row) -> repeating.countDown());
+        Future<String> repeated = clients.submit(() -> run(thinker, "SELECT 1"));
+        repeating.await();
+        scheduler.close();
+        assertThatThrownBy(repeated::get).cause().satisfies(kind(Kind.CONFLICT));
+        scheduler.open(2);
+        write("INSERT INTO t(b) VALUES ('next')");
+        assertThat(rows("SELECT b FROM t")).containsExactly("next");
+    }
+
+    @Test
+    void stepDownWhileDiskFillsCausesConflict() throws Exception {
+        replica.writer().limitStatements(TimeUnit.SECONDS.toNanos(30));
+        List<Future<?>> closing = new ArrayList<>();
+        AtomicInteger looks = new AtomicInteger();
+        transactions = new LeaderTransactions(
+                replica,
+                scheduler,
+                () -> 0,
+                () -> {
+                    if (looks.incrementAndGet() == 1) {
+                        return null; // the check before the statement starts
+                    }
+                    closing.add(clients.submit(scheduler::close));
+                    while (!replica.writer().isDiscarding()) {
+                        Thread.onSpinWait();
+                    }
+                    return new WriteRejection("the disk is full", false);
+                },
+                failures::add);
+        assertThatThrownBy(() -> autoCommit(ENDLESS_INSERT)).satisfies(kind(Kind.CONFLICT));
+        closing.get(0).get();
+        assertThat(rows("SELECT b FROM t")).isEmpty();
+    }
+
+    /** After SQLite has rolled back on its own, each further statement would be autocommitted on this member only. */
+    @Test
+    void replayStopsAtFailureWhileGroupIsBeingDiscarded() throws Exception {
+        TransactionTranscript transcript = new TransactionTranscript(7, new SessionState(0, 0));
+        LeaderTransaction before = replica.begin(0).begin(7, transcript.sessionState());
+        transcript.executeAndRecord(before, "INSERT INTO t(b) VALUES (zeroblob(100000))", List.of(), 0);
+        transcript.executeAndRecord(before, "INSERT INTO t(b) VALUES ('stray')", List.of(), 0);
+        replica.undo();
+        LeaderTransaction again = replica.begin(0).begin(7, transcript.sessionState());
+        try (Statement limit = replica.database().writer().createStatement()) {
+            limit.execute("PRAGMA max_page_count = 1"); // simulates a full disk
+        }
+        replica.writer().setDiscarding(true);
+        assertThatThrownBy(() -> transcript.replay(again)).satisfies(kind(Kind.CANCELLED));
+        replica.writer().setDiscarding(false);
+        replica.undo();
+        assertThat(rows("SELECT b FROM t")).isEmpty();
+    }
+
+    /** A statement after an {@code OR ROLLBACK} failure must not run, or it would take effect on this member only. */
+    @Test
+    void constraintRollbackDuringReplayLeavesNoChanges() throws Exception {
+        ScheduledTransaction thinker = newTransaction();
+        run(thinker, "INSERT OR ROLLBACK INTO t(b) VALUES ('x')");
+        run(thinker, "INSERT INTO t(b) VALUES ('stray')");
+        Future<?> others = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('x')"));
+        Proposed before = log.take();
+        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t(b) VALUES ('y')"));
+        awaitWaiting(1);
+        Future<?> repeated = clients.submit(() -> run(thinker, "SELECT 1"));
+        awaitWaiting(2);
+        commit(before);
+        others.get();
+        assertThatThrownBy(repeated::get).cause().satisfies(kind(Kind.CONFLICT));
+        commit(log.take());
+        first.get();
+        assertThat(rows("SELECT b FROM t")).containsExactly("x", "y");
+        assertFollowerMatches();
+    }
+
+    @Test
+    void cancelledStatementKeepsTransactionOpen() throws Exception {
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+        cancelled(
+                () -> run(turn, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) FROM n"),
+                turn);
+        commitNext(() -> transactions.commit(turn));
+        assertThat(rows("SELECT b FROM t")).containsExactly("kept");
+    }
+
+    @Test
+    void fullDiskRejectsGrowthButAcceptsDeletes() throws Exception {
+        write("INSERT INTO t(b) VALUES (1), (2)");
+        refusal = new WriteRejection("the disk is full", false);
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (3)")).hasMessage("the disk is full");
+        ScheduledTransaction turn = newTransaction();
+        assertThatThrownBy(() -> run(turn, "UPDATE t SET b = 3")).hasMessage("the disk is full");
+        run(turn, "DELETE FROM t WHERE b = 1");
+        commitNext(() -> transactions.commit(turn));
+        assertThat(rows("SELECT b FROM t")).containsExactly("2");
+    }
+
+    @Test
+    void abortsRunningStatementWhenDiskBecomesFull() throws Exception {
+        AtomicInteger looks = new AtomicInteger();
+        replica.writer().limitStatements(TimeUnit.SECONDS.toNanos(30));
+        transactions = new LeaderTransactions(
+                replica,
+                scheduler,
+                () -> 0,
+                () -> looks.incrementAndGet() < 5 ? null : new WriteRejection("the disk is full", false),
+                InMemoryMember::fail);
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+
+        assertThatThrownBy(() -> run(turn, ENDLESS_INSERT)).hasMessage("the disk is full");
+
+        assertThat(run(
+                        turn,
+                        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100000)"
+                                + " SELECT max(i) || ' ' || (SELECT b FROM t) FROM n"))
+                .isEqualTo("100000 kept");
+        commitNext(() -> transactions.commit(turn));
+        assertThat(rows("SELECT b FROM t")).containsExactly("kept");
+    }
+
+    /**
+     * A deferred constraint fails the commit of the whole group on all members, so the group must contain no other
+     * transaction.
+     */
+    @Test
+    void deferredConstraintViolationFailsOnlyItsTransaction() throws Exception {
+        write("CREATE TABLE c(t REFERENCES t)");
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('mine')");
+        run(turn, "PRAGMA defer_foreign_keys = ON");
+        run(turn, "INSERT INTO c VALUES (99)");
+        assertThatThrownBy(() -> commitNext(() -> transactions.commit(turn)))
+                .cause()
+                .hasMessage("FOREIGN KEY constraint failed");
+        assertThat(rows("SELECT * FROM t, c")).isEmpty();
+        write("INSERT INTO t(b) VALUES ('next')");
+    }
+
+    /**
+     * SQLite applies {@code defer_foreign_keys} when it prepares the pragma, for all clients that share the SQLite
+     * transaction.
+     */
+    @Test
+    void deferForeignKeysDoesNotAffectOtherTransactions() throws Exception {
+        write("CREATE TABLE c(t REFERENCES t)");
+        write("INSERT INTO t VALUES (1, 1)");
+        write("INSERT INTO c VALUES (1)");
+        Future<?> held = clients.submit(() -> autoCommit("INSERT INTO t VALUES (2, 2)"));
+        Proposed before = log.take();
+        Future<?> first = clients.submit(() -> autoCommit("INSERT INTO t VALUES (3, 3)"));
+        awaitWaiting(1);
+        ScheduledTransaction deferring = newTransaction();
+        Future<?> defers = clients.submit(() -> {
+            run(deferring, "PRAGMA defer_foreign_keys = ON");
+            run(deferring, "DELETE FROM t WHERE a = 1");
+            run(deferring, "DELETE FROM c");
+            transactions.commit(deferring);
+            return null;
+        });
+        awaitWaiting(2);
+        Future<?> deletes = clients.submit(() -> autoCommit("DELETE FROM t WHERE a = 1"));
+        awaitWaiting(3);
+
+        commit(before);
+        held.get();
+        commit(log.take());
+        first.get();
+        assertThatThrownBy(deletes::get).cause().hasMessage("FOREIGN KEY constraint failed");
+        commit(log.take());
+        defers.get();
+        assertThat(rows("SELECT a FROM t")).containsExactly("2", "3");
+        assertFollowerMatches();
+    }
+
+    @Test
+    void describingDeferForeignKeysHasNoEffect() throws Exception {
+        write("CREATE TABLE c(t REFERENCES t)");
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t VALUES (1, 1)");
+        assertThat(transactions.describe(turn, "PRAGMA defer_foreign_keys = ON"))
+                .isEqualTo(new Description(0, List.of()));
+        assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
+        commitNext(() -> transactions.commit(turn));
+        assertFollowerMatches();
+    }
+
+    /**
+     * The rejection replays the recorded statements, and the first one must fail again although the pragma ran later.
+     */
+    @Test
+    void rejectionAfterDeferForeignKeysPreservesEarlierResults() throws Exception {
+        write("CREATE TABLE c(t REFERENCES t)");
+        ScheduledTransaction turn = newTransaction();
+        assertThatThrownBy(() -> run(turn, "INSERT INTO c VALUES (9)")).hasMessage("FOREIGN KEY constraint failed");
+        run(turn, "PRAGMA defer_foreign_keys = ON");
+        run(turn, "INSERT INTO c VALUES (1)");
+        assertThatThrownBy(() -> run(turn, "INSERT INTO t(a) VALUES (" + Long.MAX_VALUE + ")"))
+                .satisfies(kind(Kind.REFUSED));
+        run(turn, "INSERT INTO t VALUES (1, 1)");
+        commitNext(() -> transactions.commit(turn));
+        assertThat(rows("SELECT t FROM c")).containsExactly("1");
+        assertFollowerMatches();
+    }
+
+    @Test
+    void insertOrRollbackDiscardsWholeTransaction() throws Exception {
+        write("INSERT INTO t(b) VALUES (1)");
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES (2)");
+        assertThatThrownBy(() -> run(turn, "INSERT OR ROLLBACK INTO t(b) VALUES (1)"))
+                .hasMessage("UNIQUE constraint failed: t.b");
+        assertThatThrownBy(() -> run(turn, "SELECT 1")).satisfies(kind(Kind.ENDED));
+        transactions.rollback(turn);
+        assertThat(rows("SELECT b FROM t")).containsExactly("1");
+    }
+
+    /**
+     * After such an error the write connection's state is unknown, and its lock must not stay held by the failed call.
+     */
+    @Test
+    void outOfMemoryErrorStopsAllWrites() throws Exception {
+        transactions = new LeaderTransactions(
+                replica,
+                scheduler,
+                () -> 0,
+                () -> {
+                    throw new OutOfMemoryError("made by a test");
+                },
+                failures::add);
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (1)")).satisfies(kind(Kind.UNAVAILABLE));
+        assertThat(failures).hasOnlyElementsOfType(OutOfMemoryError.class).hasSize(1);
+        failures.clear();
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES (2)")).satisfies(kind(Kind.UNAVAILABLE));
+        scheduler.close(); // must be able to take the write connection
+        assertThat(log).isEmpty();
+    }
+
+    /** A read barrier would cost a quorum round trip for a snapshot that is never read. */
+    @Test
+    void transactionStartingWithWriteSkipsReadBarrier() throws Exception {
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
+                SqlSession session = session(readers, () -> {
+                    throw new AssertionError("asked for a state to read");
+                })) {
+            session.execute("BEGIN", List.of(List.of()));
+            session.execute("INSERT INTO t(b) VALUES (1)", List.of(List.of()));
+            commitNext(session::commit);
+        }
+        assertThat(rows("SELECT b FROM t")).containsExactly("1");
+    }
+
+    private SqlSession session(SqlReaders readers, ReadBarrier barrier) {
+        return new SqlSession(readers, transactions, barrier, () -> 0, () -> 7);
+    }
+
+    /** A transaction with changes learns of a new leader from the log. One without changes needs a read barrier. */
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN IMMEDIATE; SELECT count(*) FROM sqlite_schema; COMMIT", "INSERT INTO u VALUES (1)"})
+    void deposedLeaderReportsConflictInsteadOfStaleResult(String texts) throws Exception {
+        ReadBarrier barrier = () -> {
+            try {
+                scheduler.applyCommitted(foreignCommitGroup("CREATE TABLE u(x)"), ++index, 2);
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+        };
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
+                SqlSession session = session(readers, barrier)) {
+            String[] statements = texts.split("; ");
+            int last = statements.length - 1;
+            for (int i = 0; i < last; i++) {
+                session.execute(statements[i], List.of(List.of()));
+            }
+            assertThatThrownBy(() -> session.execute(statements[last], List.of(List.of())))
+                    .satisfies(kind(Kind.CONFLICT));
+            assertThat(session.inTransaction()).isFalse();
+        }
+    }
+
+    @Test
+    void usesReadBarrierOnlyForTransactionsWithoutLogEntry() throws Exception {
+        AtomicInteger asked = new AtomicInteger();
+        try (SqlReaders readers = new SqlReaders(replica.database(), () -> Long.MAX_VALUE);
+                SqlSession session = session(readers, asked::incrementAndGet)) {
+            session.begin(true);
+            session.execute("SELECT count(*) FROM t", List.of(List.of()));
+            session.commit();
+            assertThat(asked).hasValue(1);
+            assertThatThrownBy(() -> session.execute("INSERT INTO u VALUES (1)", List.of(List.of())))
+                    .hasMessage("no such table: u");
+            assertThat(asked).hasValue(2);
+            commitNext(() -> session.execute("INSERT INTO t(b) VALUES (1)", List.of(List.of())));
+            assertThat(asked).as("the log has told it").hasValue(2);
+        }
+    }
+
+    /** A replay after other inserts would produce a different rowid, and so a conflict. */
+    @Test
+    void returningRowidRaisesIdleLimit() throws Exception {
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES (3)");
+        assertThat(turn.idleLimitNanos).isGreaterThanOrEqualTo(ScheduledTransaction.LONG_IDLE_NANOS);
+        transactions.rollback(turn);
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorlite.internal.sql.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.internal.sql.common.SqlFailure.Kind;
+import io.quorlite.internal.sql.statement.RowSink;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests that an SQL error on the leader fails its transaction, stays out of the log, and leaves the database writable.
+ */
+class WriterErrorsTest extends LeaderTestBase {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RELEASE '_quorlite'",
+                "RELEASE SAVEPOINT '_QuorLite'",
+                "RELEASE \"_quorlite\"",
+                "RELEASE [_quorlite]",
+                "RELEASE `_quorlite`",
+                "ROLLBACK TO '_quorlite'",
+                "SAVEPOINT '_quorlite'"
+            })
+    void rejectsReservedSavepointInAnyQuoting(String sql) throws Exception {
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('kept')");
+
+        assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
+
+        commitNext(() -> transactions.commit(turn));
+        assertThat(rows("SELECT b FROM t")).containsExactly("kept");
+        assertFollowerMatches();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DROP TABLE f4_segments",
+                "DROP TABLE IF EXISTS main.'F5_config'",
+                "DROP TABLE [r_node]",
+                "ALTER TABLE f4_segdir RENAME TO other",
+                "ALTER TABLE t ADD COLUMN c REFERENCES t REFERENCES f5_data",
+                "CREATE UNIQUE INDEX i ON f5_idx(pgno)",
+                "CREATE TABLE c(a REFERENCES f5_data ON DELETE CASCADE)",
+                "CREATE TRIGGER g BEFORE INSERT ON main.f5_idx BEGIN SELECT raise(ABORT, 'no'); END"
+            })
+    void rejectsSchemaChangeOfShadowTable(String sql) throws Exception {
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "CREATE VIRTUAL TABLE f4 USING fts4(x)");
+        run(turn, "CREATE VIRTUAL TABLE f5 USING FTS5(x)");
+        run(turn, "CREATE VIRTUAL TABLE r USING rtree(id, a, b)");
+
+        assertThatThrownBy(() -> run(turn, sql)).satisfies(kind(Kind.REFUSED));
+
+        run(turn, "CREATE TABLE f4_data(a)"); // that suffix is a shadow table only for FTS5
+        run(turn, "DROP TABLE f4_data");
+        run(turn, "ALTER TABLE f5 RENAME TO renamed");
+        run(turn, "DROP TABLE f4");
+    }
+
+    /** The write would crash the process. */
+    @Test
+    void rejectsWriteToVirtualTableWithTriggerOnShadowTable() throws Exception {
+        write("CREATE VIRTUAL TABLE ft USING fts5(x)");
+        changeAsVersion02("CREATE TRIGGER g BEFORE INSERT ON ft_idx BEGIN SELECT raise(ABORT, 'no'); END");
+
+        assertThatThrownBy(() -> autoCommit("INSERT INTO ft VALUES ('a b')")).satisfies(kind(Kind.REFUSED));
+
+        write("DROP TRIGGER g");
+        write("INSERT INTO ft VALUES ('a b')");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fts4 ft_segments", "fts3 ft_segments", "fts5 ft_idx"})
+    void failsWriteToBrokenFullTextIndexBeforeProposingIt(String moduleAndTable) throws Exception {
+        write("CREATE VIRTUAL TABLE ft USING " + moduleAndTable.substring(0, 4) + "(x)");
+        changeAsVersion02("DROP TABLE " + moduleAndTable.substring(5));
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('lost')");
+        run(turn, "INSERT INTO ft VALUES ('a b')");
+
+        assertThatThrownBy(() -> transactions.end(turn, true)).satisfies(kind(Kind.STATEMENT));
+
+        assertThat(log).isEmpty();
+        write("DROP TABLE ft");
+        assertThat(rows("SELECT b FROM t")).isEmpty();
+    }
+
+    private void changeAsVersion02(String sql) throws Exception {
+        replica.writer().run(sql, List.of(), RowSink.DISCARD);
+        replica.writer().schemaChanged();
+    }
+
+    @Test
+    void flushesVirtualTableThatATriggerWrites() throws Exception {
+        write("CREATE VIRTUAL TABLE ft USING fts4(x)");
+        write("CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO ft VALUES (new.b); END");
+        write("INSERT INTO t(b) VALUES ('a b')");
+        assertFollowerMatches();
+        changeAsVersion02("DROP TABLE ft_segdir");
+
+        assertThatThrownBy(() -> autoCommit("INSERT INTO t(b) VALUES ('c d')")).satisfies(kind(Kind.STATEMENT));
+    }
+
+    /** After the largest rowid, SQLite picks rowids at random, so the replay after a rollback returns another one. */
+    @Test
+    void discardsCommitGroupWhoseReplayDiffers() throws Exception {
+        write("INSERT INTO t(b) VALUES ('last')");
+        write("UPDATE t SET a = 9223372036854775807");
+        write("CREATE TABLE counter(a INTEGER PRIMARY KEY AUTOINCREMENT)");
+        write("INSERT INTO sqlite_sequence VALUES ('counter', 9223372036854775807)"); // the next INSERT causes a replay
+        ScheduledTransaction turn = newTransaction();
+        run(turn, "INSERT INTO t(b) VALUES ('random') RETURNING a");
+
+        assertThatThrownBy(() -> run(turn, "INSERT INTO counter VALUES (NULL)")).satisfies(kind(Kind.CONFLICT));
+
+        assertThat(transactions.isOver(turn)).isTrue();
+        write("INSERT INTO t VALUES (1, 'next')");
+        assertThat(rows("SELECT b FROM t ORDER BY a")).containsExactly("next", "last");
+        assertFollowerMatches();
+    }
+}

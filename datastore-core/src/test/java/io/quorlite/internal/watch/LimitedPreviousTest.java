@@ -1,0 +1,91 @@
+package io.quorlite.internal.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyEvent;
+import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.watch.WatchMessage;
+import io.quorlite.watch.WatchRequest;
+import io.quorlite.watch.WatchSink;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LimitedPreviousTest {
+    private static final List<KeyEvent> DELETIONS = IntStream.range(0, 5)
+            .mapToObj(i -> new KeyEvent(KeyValue.tombstone(Bytes.utf8("key" + i), 3), i, null))
+            .toList();
+
+    private final Queue<Runnable> rounds = new ArrayDeque<>();
+    private final WatchHistory history = new WatchHistory() {
+        @Override
+        public WatchBatch read(long fromMain, long toMain, Predicate<Bytes> wanted, int revisionsMax, long bytesMax) {
+            return new WatchBatch(DELETIONS, 3);
+        }
+
+        @Override
+        public long compactRevision() {
+            return -1;
+        }
+
+        @Override
+        public KeyValue before(Bytes key, long mainRevision) {
+            return new KeyValue(key, Bytes.wrap(new byte[1_000]), 2, 2, 1, 0);
+        }
+    };
+    private final WatchHub hub =
+            new WatchHub(history, rounds::add, new WatchLimits(10, 10, 10, 1 << 20, 10, 1, 2_000), 2);
+
+    private List<WatchMessage> watch(long start, boolean prevKv) {
+        List<WatchMessage> messages = new ArrayList<>();
+        WatchSink sink = new WatchSink() {
+            @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
+            public void deliver(WatchMessage message) {
+                messages.add(message);
+            }
+
+            @Override
+            public void fail(Throwable cause) {
+                throw new AssertionError(cause);
+            }
+        };
+        hub.open(sink).create(new WatchRequest(KeyRange.all(), start, 1, prevKv, false, false, false));
+        return messages;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void watchEndsAsCompactedIfPreviousVersionsExceedLimit(boolean live) {
+        if (!live) {
+            hub.publish(3, DELETIONS, history);
+        }
+        List<WatchMessage> withPrevious = watch(3, true);
+        List<WatchMessage> withoutPrevious = watch(3, false);
+
+        if (live) {
+            hub.publish(3, DELETIONS, history);
+        }
+        while (!rounds.isEmpty()) {
+            rounds.remove().run();
+        }
+
+        assertThat(withPrevious).hasSize(2).last().isEqualTo(new WatchMessage.Compacted(1, 4));
+        assertThat(withoutPrevious)
+                .last()
+                .isInstanceOfSatisfying(
+                        WatchMessage.Events.class,
+                        sent -> assertThat(sent.events()).hasSize(5));
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The infrastructure of deterministic simulations: seeded, single-threaded virtual time, and an in-memory store that
- * can crash on demand.
- */
-@NullMarked
-package io.quorlite.simulation;
-
-import org.jspecify.annotations.NullMarked;

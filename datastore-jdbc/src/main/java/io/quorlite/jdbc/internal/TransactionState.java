@@ -1,0 +1,384 @@
+package io.quorlite.jdbc.internal;
+
+import io.quorlite.jdbc.internal.value.SqlExceptions;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Results.Result;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.internal.SqlText;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction state of one JDBC connection, which enforces JDBC's transaction rules on top of a {@link Session}.
+ * Without auto-commit, the first statement begins a transaction. If a failure aborts a transaction, the application
+ * must roll back before it continues; otherwise the remaining statements would be committed without the earlier ones.
+ * Threads that share a connection block each other, except in {@link #cancel} and {@link #close}.
+ */
+public final class TransactionState {
+    private final Session session;
+    private Transaction next;
+    private boolean autoCommit = true;
+    /** Whether the application expects a transaction to be open. */
+    private boolean begun;
+    /**
+     * The failure that aborted the current transaction, kept until the application commits or rolls back; null if the
+     * transaction is not aborted.
+     */
+    private @Nullable SessionException abortCause;
+
+    /** The number of transactions that the application has committed or rolled back on this connection. */
+    private long endedCount;
+    /** The number of savepoints created in the current transaction. */
+    private int savepoints;
+
+    /** The failure that made the driver close this connection; null if no failure has closed it. */
+    private volatile @Nullable SessionException broken;
+
+    private volatile boolean closed;
+    private volatile @Nullable Object running;
+
+    public TransactionState(Session session, Transaction next) {
+        this.session = session;
+        this.next = next;
+    }
+
+    /**
+     * Executes an SQL string.
+     *
+     * @param statement the calling JDBC statement; only its {@code cancel()} can cancel this execution
+     * @param rowids whether to return the rowids of inserted rows
+     */
+    synchronized Results execute(
+            Object statement,
+            String sql,
+            List<@Nullable Object[]> parameters,
+            int pageRows,
+            int timeoutMillis,
+            boolean rowids)
+            throws SQLException {
+        List<SqlText> texts = SqlText.split(sql);
+        if (abortCause != null && !texts.isEmpty() && endsAbortedTransaction(texts.get(0))) {
+            List<Result> results = new ArrayList<>(List.of(new Result(null, 0, null)));
+            String rest = texts.stream().skip(1).map(SqlText::sql).collect(Collectors.joining("\n;\n"));
+            if (!rest.isEmpty()) {
+                results.addAll(execute(statement, rest, parameters, pageRows, timeoutMillis, rowids)
+                        .all());
+            }
+            return new Results(results);
+        }
+        boolean expectsOpenTransaction = !autoCommit || isOpenAfter(texts, begun);
+        return call(statement, expectsOpenTransaction, () -> {
+            if (ForeignKeysPragma.isIn(texts)) {
+                return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
+            }
+            prepareForStatement();
+            return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, next, rowids));
+        });
+    }
+
+    /**
+     * Handles a {@code COMMIT}, {@code BEGIN} or {@code ROLLBACK} statement that the application runs after its
+     * transaction was aborted. Returns true if the statement was a rollback, which this method has then performed.
+     */
+    private boolean endsAbortedTransaction(SqlText text) throws SQLException {
+        if (text.commits()) {
+            commit(); // throws the failure that aborted the transaction
+        }
+        if (autoCommit && text.verb().equals("BEGIN")) {
+            abortCause = null;
+        }
+        boolean rollsBack = text.rollsBack();
+        if (rollsBack) {
+            rollback();
+        }
+        return rollsBack;
+    }
+
+    /** Returns whether the application expects a transaction to be open after these statements. */
+    private static boolean isOpenAfter(List<SqlText> texts, boolean open) {
+        boolean after = open || texts.size() == 1 && texts.get(0).verb().equals("SAVEPOINT");
+        for (SqlText text : texts) {
+            after = text.verb().equals("BEGIN") || after && !text.commits() && !text.rollsBack();
+        }
+        return after;
+    }
+
+    /**
+     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma itself, and
+     * sends each sequence of other statements to the database as one atomic request.
+     */
+    private Results executeAroundPragmas(
+            String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
+        List<Result> results = new ArrayList<>();
+        List<String> part = new ArrayList<>();
+        for (SqlText text : SqlText.split(sql)) {
+            ForeignKeysPragma pragma = ForeignKeysPragma.of(text);
+            if (pragma == null) {
+                part.add(text.sql());
+                continue;
+            }
+            results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
+            part.clear();
+            if (pragma.wanted() != null && !session.inTransaction()) {
+                // as in SQLite, the pragma has no effect inside a transaction
+                next = next.foreignKeys(pragma.wanted());
+            }
+            results.add(pragma.result(next.foreignKeys()));
+        }
+        results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
+        return new Results(results);
+    }
+
+    private List<Result> executeStatements(
+            List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
+            throws SessionException {
+        if (texts.isEmpty()) {
+            return List.of();
+        }
+        prepareForStatement();
+        String sql = String.join("\n;\n", texts);
+        return session.execute(new Request(sql, parameters, pageRows, timeoutMillis, next))
+                .all();
+    }
+
+    synchronized Page fetch(Object statement, long cursor, int rows) throws SQLException {
+        return call(statement, () -> session.fetch(cursor, rows));
+    }
+
+    synchronized Description describe(String sql) throws SQLException {
+        return call(this, () -> session.describe(sql));
+    }
+
+    synchronized void discard(long cursor) {
+        if (!closed && cursor != Page.END) {
+            session.discard(cursor);
+        }
+    }
+
+    void cancel(Object statement) {
+        if (running == statement) {
+            session.cancel();
+        }
+    }
+
+    synchronized void commit() throws SQLException {
+        requireOpenToEnd();
+        SessionException failure = abortCause;
+        abortCause = null;
+        if (failure != null) {
+            throw SqlExceptions.of(closeIfBroken(failure));
+        }
+        if (autoCommit && !session.inTransaction()) {
+            throw SqlExceptions.of(Condition.OTHER, "cannot commit: the connection is in auto-commit mode");
+        }
+        end();
+        call(this, () -> {
+            session.commit();
+            return true;
+        });
+    }
+
+    synchronized void rollback() throws SQLException {
+        requireOpenToEnd();
+        if (session.gaveUp()) {
+            // The transaction is already gone, but the rollback must still fail: a connection pool takes a successful
+            // rollback as proof that the connection is usable.
+            throw SqlExceptions.of(closeIfBroken(connectionLost()));
+        }
+        if (autoCommit && abortCause == null && !session.inTransaction()) {
+            throw SqlExceptions.of(Condition.OTHER, "cannot roll back: the connection is in auto-commit mode");
+        }
+        abortCause = null;
+        end();
+        call(this, () -> {
+            session.rollback();
+            return true;
+        });
+    }
+
+    /**
+     * Checks that the connection is open before a commit or rollback. If an "outcome unknown" error closed the
+     * connection, throws that error again: frameworks roll back after a failed commit and report only the rollback's
+     * error, which would hide the unknown outcome.
+     */
+    private void requireOpenToEnd() throws SQLException {
+        SessionException cause = broken;
+        if (cause != null && cause.is(Condition.OUTCOME_UNKNOWN)) {
+            throw SqlExceptions.of(cause);
+        }
+        requireOpen();
+    }
+
+    /**
+     * Closes the connection if its session is permanently unusable, and returns the exception to throw for
+     * {@code failure}. If the connection is closed, the exception has an SQLState of class 08, which makes pools evict
+     * the connection.
+     */
+    private SessionException closeIfBroken(SessionException failure) {
+        if (!session.gaveUp()) {
+            return failure;
+        }
+        SessionException reported = failure;
+        if (failure.is(Condition.CONFLICT) || failure.is(Condition.CANCELLED)) {
+            // these two SQLStates would tell the application that the connection is still usable
+            reported = connectionLost();
+            reported.initCause(failure);
+        } else if (!failure.sqlState().startsWith("08")) {
+            return failure; // report the statement's own error now; the next call reports the lost connection
+        }
+        broken = reported;
+        session.close();
+        return reported;
+    }
+
+    private static SessionException connectionLost() {
+        return new SessionException(
+                Condition.UNREACHABLE,
+                "the connection to the database was lost, and its open transaction was rolled back; open"
+                        + " a new connection");
+    }
+
+    private void end() {
+        begun = false;
+        endedCount++;
+        savepoints = 0;
+    }
+
+    /** Returns a number that identifies the current transaction on this connection. */
+    synchronized long transaction() {
+        return endedCount;
+    }
+
+    /**
+     * Returns the number from which the next savepoint's SQL name is derived. Numbers restart in each transaction, so
+     * that the same SQL strings recur and the database can reuse its prepared statements.
+     */
+    synchronized int nextSavepoint() {
+        return ++savepoints;
+    }
+
+    synchronized boolean autoCommit() {
+        return autoCommit;
+    }
+
+    /** Sets the auto-commit mode. Enabling it commits the open transaction. */
+    synchronized void autoCommit(boolean on) throws SQLException {
+        requireOpen();
+        if (on && !autoCommit && (abortCause != null || session.inTransaction())) {
+            commit();
+        }
+        autoCommit = on;
+    }
+
+    /** Returns the settings of the next transaction. */
+    synchronized Transaction next() {
+        return next;
+    }
+
+    synchronized void next(Transaction transaction) throws SQLException {
+        requireOpen();
+        if (!transaction.equals(next) && session.inTransaction()) {
+            throw new SQLException(
+                    "cannot change transaction settings while a transaction is open; commit or roll back first",
+                    "25001");
+        }
+        next = transaction;
+    }
+
+    synchronized boolean isValid(int timeoutMillis) {
+        if (closed()) {
+            return false;
+        }
+        boolean responsive = session.answers(timeoutMillis);
+        if (session.gaveUp()) {
+            var unused = closeIfBroken(connectionLost());
+            return false;
+        }
+        if (begun && abortCause == null && !session.inTransaction()) {
+            abortCause = new SessionException(
+                    Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
+        }
+        return responsive;
+    }
+
+    /** Returns whether the application has closed the connection, or a call has reported that the connection is lost. */
+    boolean closed() {
+        return closed || broken != null;
+    }
+
+    void close() {
+        closed = true;
+        session.close();
+    }
+
+    Session session() {
+        return session;
+    }
+
+    void requireOpen() throws SQLException {
+        if (closed()) {
+            SessionException cause = broken;
+            throw SqlExceptions.of(
+                    Condition.CLOSED,
+                    cause == null
+                            ? "the connection is closed"
+                            : "the connection was closed by an earlier error: " + cause.getMessage());
+        }
+    }
+
+    private void prepareForStatement() throws SessionException {
+        if (abortCause != null) {
+            SessionException failure = new SessionException(
+                    Condition.TRANSACTION_FAILED,
+                    "the transaction was aborted; call rollback() or run ROLLBACK to continue. Cause: "
+                            + abortCause.getMessage());
+            failure.initCause(abortCause);
+            throw failure;
+        }
+        if (!autoCommit) {
+            begun = true;
+            if (!session.inTransaction()) {
+                session.begin(next);
+            }
+        }
+    }
+
+    private interface Call<T> {
+        T run() throws SessionException;
+    }
+
+    private <T> T call(Object statement, Call<T> call) throws SQLException {
+        return call(statement, begun, call);
+    }
+
+    /**
+     * Runs a call on the session. If the call fails and the database has thereby ended a transaction that the
+     * application expects to be open, marks the transaction as aborted.
+     *
+     * @param expectsOpenTransaction whether the application expects a transaction to be open after the call
+     */
+    private <T> T call(Object statement, boolean expectsOpenTransaction, Call<T> call) throws SQLException {
+        requireOpen();
+        running = statement;
+        try {
+            return call.run();
+        } catch (SessionException e) {
+            if (expectsOpenTransaction && abortCause == null && !session.inTransaction()) {
+                abortCause = e;
+            }
+            throw SqlExceptions.of(closeIfBroken(e));
+        } finally {
+            running = null;
+            begun = session.inTransaction();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorlite.jdbc.session;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to execute SQL in a {@link Session}.
+ *
+ * @param sql one or more statements; {@code SqlText} splits them
+ * @param parameters the parameter sets; the SQL runs once for each. SQL without parameters has one empty set. If there
+ *     are several statements, each takes the next values of the set, as many as it has parameters
+ * @param pageRows the maximum number of rows in the first page
+ * @param timeoutMillis the time after which the request fails with {@link Condition#CANCELLED}; with 0, only the
+ *     database's own time limit applies
+ * @param transaction the settings of the implicit transaction, used if no transaction is open
+ * @param rowids whether the caller needs {@link Results.Result#insertedRowid}. If false, the database may omit rowids
+ *     inside a transaction. The client then has not seen them, so concurrent inserts can shift them without causing a
+ *     conflict
+ */
+public record Request(
+        String sql,
+        List<@Nullable Object[]> parameters,
+        int pageRows,
+        int timeoutMillis,
+        Transaction transaction,
+        boolean rowids) {
+    private static final List<@Nullable Object[]> NO_PARAMETERS = List.<@Nullable Object[]>of(new Object[0]);
+
+    /** The default number of rows in a page. */
+    public static final int PAGE_ROWS = 256;
+
+    /** Creates a request whose results include the rowids of inserted rows. */
+    public Request(
+            String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis, Transaction transaction) {
+        this(sql, parameters, pageRows, timeoutMillis, transaction, true);
+    }
+
+    /** Returns a copy of this request with different settings for its implicit transaction. */
+    public Request in(Transaction changed) {
+        return new Request(sql, parameters, pageRows, timeoutMillis, changed, rowids);
+    }
+
+    /** Returns a request without parameters, with default settings. */
+    public static Request of(String sql) {
+        return new Request(sql, NO_PARAMETERS, PAGE_ROWS, 0, Transaction.DEFERRED);
+    }
+
+    /** Returns a request with one parameter set, with default settings. */
+    public static Request of(String sql, @Nullable Object... parameters) {
+        return new Request(sql, List.<@Nullable Object[]>of(parameters), PAGE_ROWS, 0, Transaction.DEFERRED);
+    }
+}

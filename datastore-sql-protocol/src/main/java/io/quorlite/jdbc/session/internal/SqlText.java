@@ -1,0 +1,182 @@
+package io.quorlite.jdbc.session.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * One statement of an SQL string that may contain several. sqlite-jdbc runs only the first statement and does not
+ * report where it ended, so this class splits the string by the rules of {@code sqlite3_complete()}. It is not a full
+ * SQL parser.
+ *
+ * @param sql the statement without its semicolon and surrounding comments
+ * @param verb the statement's first keyword in upper case; for {@code WITH}, the keyword of the main statement
+ * @param returning whether the statement has a {@code RETURNING} clause
+ */
+public record SqlText(String sql, String verb, boolean returning) {
+    private static final Set<String> VERBS_AFTER_WITH =
+            Set.of("SELECT", "VALUES", "INSERT", "REPLACE", "UPDATE", "DELETE");
+
+    private static final Set<String> READING = Set.of("SELECT", "VALUES", "EXPLAIN");
+
+    private static final SqlTextCache KNOWN = new SqlTextCache(text -> List.copyOf(new Splitter(text).split()));
+
+    /** Matches the read-only pragmas that describe or check the schema. */
+    private static final Pattern INTROSPECTION_PRAGMA =
+            Pattern.compile("^pragma\\s+(\\w+\\.)?\\w+_(x?info|list|check)\\b", Pattern.CASE_INSENSITIVE);
+
+    /** Returns whether this is an {@code INSERT} or {@code REPLACE}, which may change {@code last_insert_rowid()}. */
+    public boolean inserts() {
+        return verb.equals("INSERT") || verb.equals("REPLACE");
+    }
+
+    /** Returns whether the statement modifies rows, and so could have a {@code RETURNING} clause. */
+    public boolean changesRows() {
+        return inserts() || verb.equals("UPDATE") || verb.equals("DELETE");
+    }
+
+    /**
+     * Returns whether the statement is read-only, judging by its keywords. Never returns true for a statement that
+     * writes.
+     */
+    public boolean onlyReads() {
+        return READING.contains(verb)
+                || verb.equals("PRAGMA") && INTROSPECTION_PRAGMA.matcher(sql).find();
+    }
+
+    /**
+     * Returns whether the statement calls {@code last_insert_rowid()}, whose value is known only to the session that
+     * performed the insert.
+     */
+    public boolean asksForRowid() {
+        return calls(Set.of("LAST_INSERT_ROWID"));
+    }
+
+    /**
+     * Returns whether the statement calls {@code changes()} or {@code total_changes()}, whose values are known only to
+     * the session that performed the writes.
+     */
+    public boolean asksForChanges() {
+        return calls(Set.of("CHANGES", "TOTAL_CHANGES"));
+    }
+
+    private boolean calls(Set<String> functions) {
+        SqlTokens tokens = new SqlTokens(sql);
+        boolean named = false;
+        while (tokens.next()) {
+            if (named && tokens.is('(')) {
+                return true;
+            }
+            named = functions.contains(tokens.name().toUpperCase(Locale.ROOT));
+        }
+        return false;
+    }
+
+    /** Returns whether this is a {@code COMMIT} or {@code END}. */
+    public boolean commits() {
+        return verb.equals("COMMIT") || verb.equals("END");
+    }
+
+    /** Returns whether this is a {@code ROLLBACK} of the whole transaction, as opposed to {@code ROLLBACK TO}. */
+    public boolean rollsBack() {
+        if (!verb.equals("ROLLBACK")) {
+            return false;
+        }
+        SqlTokens tokens = new SqlTokens(sql);
+        boolean whole = true;
+        while (whole && tokens.next()) {
+            whole = !tokens.word().equals("TO");
+        }
+        return whole;
+    }
+
+    /** Splits an SQL string into statements. Returns an empty list if it has only whitespace and comments. */
+    public static List<SqlText> split(String text) {
+        return KNOWN.statements(text);
+    }
+
+    /**
+     * The state of the statement splitter within a {@code CREATE TRIGGER}. A trigger's body contains semicolons, so the
+     * statement ends only at the token sequence {@code ; END ;}.
+     */
+    private enum Trigger {
+        NONE,
+        INSIDE,
+        BEHIND_SEMICOLON,
+        BEHIND_END
+    }
+
+    private static final class Splitter {
+        private final String text;
+        private final SqlTokens tokens;
+        private final List<SqlText> found = new ArrayList<>();
+        private int start = -1; // offset of the statement; negative before its first token
+        private int end;
+        private String verb = "";
+        private boolean returning;
+        private boolean creating;
+        private Trigger trigger = Trigger.NONE;
+        private int depth;
+
+        Splitter(String text) {
+            this.text = text;
+            this.tokens = new SqlTokens(text);
+        }
+
+        List<SqlText> split() {
+            while (tokens.next()) {
+                if (tokens.is(';') && (trigger == Trigger.NONE || trigger == Trigger.BEHIND_END)) {
+                    finish();
+                } else {
+                    start = start < 0 ? tokens.start() : start;
+                    end = tokens.end();
+                    token();
+                }
+            }
+            finish();
+            return found;
+        }
+
+        private void token() {
+            String word = tokens.word();
+            if (!word.isEmpty()) {
+                word(word);
+            } else if (tokens.is(';')) {
+                trigger = Trigger.BEHIND_SEMICOLON;
+            } else {
+                depth += tokens.is('(') ? 1 : tokens.is(')') ? -1 : 0;
+                trigger = trigger == Trigger.NONE ? Trigger.NONE : Trigger.INSIDE;
+            }
+        }
+
+        private void word(String word) {
+            returning |= depth == 0 && word.equals("RETURNING");
+            if (verb.isEmpty() || verb.equals("WITH") && depth == 0 && VERBS_AFTER_WITH.contains(word)) {
+                verb = word;
+            }
+            if (trigger != Trigger.NONE) {
+                boolean end = trigger == Trigger.BEHIND_SEMICOLON && word.equals("END");
+                trigger = end ? Trigger.BEHIND_END : Trigger.INSIDE;
+            } else if (word.equals("CREATE")) {
+                creating = verb.equals("CREATE") || verb.equals("EXPLAIN");
+            } else if (creating && !word.equals("TEMP") && !word.equals("TEMPORARY")) {
+                trigger = word.equals("TRIGGER") ? Trigger.INSIDE : Trigger.NONE;
+                creating = false;
+            }
+        }
+
+        private void finish() {
+            if (start >= 0) {
+                found.add(new SqlText(text.substring(start, end), verb, returning));
+            }
+            start = -1;
+            verb = "";
+            returning = false;
+            creating = false;
+            trigger = Trigger.NONE;
+            depth = 0;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorlite.jdbc.session.internal.grpc;
+
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+/**
+ * A message on the gRPC stream of a remote SQL session, or one chunk of a large message. Used by both client and
+ * server.
+ *
+ * @param number the request number that the client assigns; the response has the same number
+ * @param more whether another chunk of the same message follows
+ */
+@SuppressWarnings("ArrayRecordComponent") // frames are never compared
+public record SessionFrame(int number, boolean more, byte[] message) {
+    private static final int MORE = 1 << 31;
+
+    /** The maximum message size: the 8 MiB limit of a transaction, plus headroom for encoding. */
+    public static final int MESSAGE_BYTES_MAX = 9 << 20;
+
+    public static final String SERVICE = "quorlite.sql.v1.Sessions";
+
+    public static final MethodDescriptor<SessionFrame, SessionFrame> CONVERSE =
+            MethodDescriptor.<SessionFrame, SessionFrame>newBuilder()
+                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Converse"))
+                    .setRequestMarshaller(new FrameMarshaller())
+                    .setResponseMarshaller(new FrameMarshaller())
+                    .build();
+
+    private static final class FrameMarshaller implements MethodDescriptor.Marshaller<SessionFrame> {
+        @Override
+        public InputStream stream(SessionFrame frame) {
+            return new Encoded(ByteBuffer.allocate(Integer.BYTES + frame.message.length)
+                    .putInt(frame.more ? frame.number | MORE : frame.number)
+                    .put(frame.message)
+                    .array());
+        }
+
+        @Override
+        public SessionFrame parse(InputStream stream) {
+            try {
+                byte[] number = stream.readNBytes(Integer.BYTES);
+                if (number.length < Integer.BYTES) {
+                    throw Status.INTERNAL
+                            .withDescription("malformed SQL session frame: the request number is missing")
+                            .asRuntimeException();
+                }
+                int sent = ByteBuffer.wrap(number).getInt();
+                return new SessionFrame(sent & ~MORE, sent < 0, stream.readAllBytes());
+            } catch (IOException e) {
+                throw Status.INTERNAL
+                        .withDescription("cannot read an SQL session frame")
+                        .withCause(e)
+                        .asRuntimeException();
+            }
+        }
+    }
+
+    private static final class Encoded extends ByteArrayInputStream implements KnownLength {
+        Encoded(byte[] bytes) {
+            super(bytes);
+        }
+    }
+}

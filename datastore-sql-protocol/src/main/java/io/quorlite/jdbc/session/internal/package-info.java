@@ -1,0 +1,8 @@
+/**
+ * Code that the driver and the server share: parsing of JDBC URLs and SQL strings, and the service interface through
+ * which the driver finds a database.
+ */
+@NullMarked
+package io.quorlite.jdbc.session.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.quorlite.jdbc.session.internal.remote;
+
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.SqlText;
+
+/**
+ * Tracks, on the client, whether the server still has the values of {@code last_insert_rowid()} and {@code changes()}
+ * for a remote session. A reopened session loses both values, and the functions would silently return 0. Not
+ * thread-safe.
+ */
+final class LastWriteTracker {
+    private boolean inserted;
+    private boolean changed;
+    private boolean rowidForgotten;
+    private boolean changesForgotten;
+
+    /**
+     * Records that the session was reopened on the server, which loses the values of {@code last_insert_rowid()} and
+     * {@code changes()} from earlier writes.
+     */
+    void sessionReopened() {
+        rowidForgotten |= inserted;
+        changesForgotten |= changed;
+        inserted = false;
+        changed = false;
+    }
+
+    /**
+     * Checks that a request does not read a {@code last_insert_rowid()} or {@code changes()} value that was lost when
+     * the session was reopened.
+     *
+     * @throws SessionException if the request reads such a value
+     */
+    void checkAvailable(Request request) throws SessionException {
+        if (!rowidForgotten && !changesForgotten) {
+            return;
+        }
+        boolean rowidGone = rowidForgotten;
+        boolean changesGone = changesForgotten;
+        for (SqlText text : SqlText.split(request.sql())) {
+            if (rowidGone && text.asksForRowid() || changesGone && text.asksForChanges()) {
+                throw new SessionException(
+                        Condition.REFUSED,
+                        "last_insert_rowid() or changes() is no longer available, because the session was"
+                                + " reopened after an idle timeout or a leader change; call the function in the same SQL"
+                                + " string as the write, or use RETURNING");
+            }
+            rowidGone &= !text.inserts();
+            changesGone &= !text.changesRows();
+        }
+    }
+
+    /**
+     * Records whether a request that has run, or may have run, contains writes that set {@code last_insert_rowid()} or
+     * {@code changes()}.
+     */
+    void recordSent(Request request) {
+        for (SqlText text : SqlText.split(request.sql())) {
+            inserted |= text.inserts();
+            changed |= text.changesRows();
+        }
+    }
+
+    /**
+     * Records that a request succeeded. Its writes give {@code last_insert_rowid()} and {@code changes()} new values,
+     * so the session may read them again.
+     */
+    void recordSucceeded(Request request, Results results) {
+        rowidForgotten = rowidForgotten && !results.haveInserted(request.sql());
+        changesForgotten =
+                changesForgotten && SqlText.split(request.sql()).stream().noneMatch(SqlText::changesRows);
+    }
+}

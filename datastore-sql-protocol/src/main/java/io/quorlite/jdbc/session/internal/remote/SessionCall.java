@@ -1,0 +1,179 @@
+package io.quorlite.jdbc.session.internal.remote;
+
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call on a remote SQL session, and its wire format.
+ *
+ * @param discarded the ids of the cursors to close first
+ * @param begin the transaction to begin before {@code step}; null if there is none
+ * @param step the operation to perform, such as an execution, a fetch or a commit
+ */
+record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step) {
+    private static final int EXECUTE = 1;
+    private static final int DESCRIBE = 2;
+    private static final int FETCH = 3;
+    private static final int COMMIT = 4;
+    private static final int ROLLBACK = 5;
+    private static final int PROBE = 6;
+
+    /**
+     * The maximum number of parameter sets (batch entries) in one call. It equals the maximum number of statements in a
+     * transaction.
+     */
+    static final int SETS_MAX = 100_000;
+
+    private static final int IMMEDIATE = 1;
+    private static final int READ_ONLY = 2;
+    private static final int WITHOUT_KEYS = 1 << 2;
+
+    /**
+     * The operation that a call on a remote SQL session performs: execute, describe, fetch, commit, roll back or check
+     * liveness.
+     */
+    sealed interface Step {}
+
+    record Execute(Request request) implements Step {}
+
+    record Describe(String sql) implements Step {}
+
+    record Fetch(long cursor, int rows) implements Step {}
+
+    record Commit() implements Step {}
+
+    record Rollback() implements Step {}
+
+    /** A liveness check for {@code Connection.isValid()}: tests whether the database responds within the timeout. */
+    record Probe(int timeoutMillis) implements Step {}
+
+    /**
+     * Encodes this call.
+     *
+     * @throws TooLongException if it exceeds {@code bytesMax}
+     */
+    byte[] encode(int bytesMax) {
+        MessageWriter out = new MessageWriter(bytesMax);
+        out.octet(kind()).number(discarded.size());
+        discarded.forEach(out::number);
+        out.octet(begin == null ? 0 : 1);
+        if (begin != null) {
+            write(out, begin);
+        }
+        if (step instanceof Execute execute) {
+            write(out, execute.request());
+        } else if (step instanceof Describe describe) {
+            out.text(describe.sql());
+        } else if (step instanceof Fetch fetch) {
+            out.number(fetch.cursor()).number(fetch.rows());
+        } else if (step instanceof Probe probe) {
+            out.number(probe.timeoutMillis());
+        }
+        return out.toBytes();
+    }
+
+    private int kind() {
+        if (step instanceof Execute) {
+            return EXECUTE;
+        }
+        if (step instanceof Describe) {
+            return DESCRIBE;
+        }
+        if (step instanceof Fetch) {
+            return FETCH;
+        }
+        if (step instanceof Probe) {
+            return PROBE;
+        }
+        return step instanceof Commit ? COMMIT : ROLLBACK;
+    }
+
+    private static void write(MessageWriter out, Transaction transaction) {
+        out.number((transaction.immediate() ? IMMEDIATE : 0)
+                        | (transaction.readOnly() ? READ_ONLY : 0)
+                        | (transaction.foreignKeys() ? 0 : WITHOUT_KEYS))
+                .number(transaction.reads().ordinal());
+    }
+
+    private static void write(MessageWriter out, Request request) {
+        out.text(request.sql()).number(request.parameters().size());
+        for (@Nullable Object[] values : request.parameters()) {
+            out.number(values.length);
+            for (Object value : values) {
+                out.value(value);
+            }
+        }
+        out.number(request.pageRows()).number(request.timeoutMillis());
+        write(out, request.transaction());
+        out.octet(request.rowids() ? 1 : 0);
+    }
+
+    /**
+     * Returns whether the encoded call in the reader executes SQL, and so may need much memory. Does not consume any
+     * input.
+     */
+    static boolean isExecute(MessageReader in) {
+        return in.peek() == EXECUTE;
+    }
+
+    /**
+     * Decodes a call.
+     *
+     * @throws MalformedMessageException if it is malformed, or has a kind from a newer version
+     */
+    static SessionCall decode(MessageReader in) {
+        int kind = in.octet();
+        List<Long> discarded = new ArrayList<>();
+        for (int count = in.count(); count > 0; count--) {
+            discarded.add(in.number());
+        }
+        Transaction begin = in.octet() == 0 ? null : transaction(in);
+        return new SessionCall(discarded, begin, step(kind, in));
+    }
+
+    private static Step step(int kind, MessageReader in) {
+        return switch (kind) {
+            case EXECUTE -> new Execute(request(in));
+            case DESCRIBE -> new Describe(in.text());
+            case FETCH -> new Fetch(in.number(), in.integer());
+            case COMMIT -> new Commit();
+            case ROLLBACK -> new Rollback();
+            case PROBE -> new Probe(in.integer());
+            default ->
+                throw new MalformedMessageException("the server does not support request type " + kind
+                        + ": it runs an older version than the client");
+        };
+    }
+
+    private static Transaction transaction(MessageReader in) {
+        long flags = in.number();
+        int level = in.integer();
+        ReadLevel[] levels = ReadLevel.values();
+        // An unknown read level from a newer client is served at the strongest level.
+        ReadLevel reads = level < levels.length ? levels[level] : ReadLevel.LINEARIZABLE;
+        return new Transaction((flags & IMMEDIATE) != 0, (flags & READ_ONLY) != 0, reads, (flags & WITHOUT_KEYS) == 0);
+    }
+
+    private static Request request(MessageReader in) {
+        String sql = in.text();
+        List<@Nullable Object[]> sets = new ArrayList<>();
+        int count = in.count();
+        if (count > SETS_MAX) {
+            // limit the count, because an empty parameter set takes far more bytes in the heap than in the message
+            throw new MalformedMessageException(
+                    "the request has " + count + " parameter sets, and the limit is " + SETS_MAX);
+        }
+        for (; count > 0; count--) {
+            @Nullable Object[] values = new Object[in.count()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = in.value();
+            }
+            sets.add(values);
+        }
+        return new Request(sql, sets, in.integer(), in.integer(), transaction(in), in.octet() != 0);
+    }
+}

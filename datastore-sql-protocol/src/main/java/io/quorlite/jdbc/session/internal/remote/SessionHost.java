@@ -1,0 +1,145 @@
+package io.quorlite.jdbc.session.internal.remote;
+
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.LargeStack;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The server that runs the SQL sessions of remote clients. Calls run on the server's own threads, which are started on
+ * demand and exit when idle. Thread-safe.
+ */
+public final class SessionHost implements AutoCloseable {
+    private static final long THREAD_IDLE_SECONDS = 10;
+    private static final long CLOSE_SECONDS_MAX = 1;
+
+    /**
+     * The threads that one session can occupy at once: one runs a call, one cancels the call, and one closes cursors.
+     * The pool allows for all three, so that none of these tasks waits for another's thread.
+     */
+    private static final int THREADS_PER_SESSION = 3;
+
+    /**
+     * Extra pool capacity for threads that have sent their response but are not idle yet. Without it, a client's
+     * immediate next call could find the pool exhausted and be rejected.
+     */
+    private static final int THREADS_RETURNING = 64;
+
+    /** Finds an SQL database by name when a remote client opens a session. */
+    public interface Databases {
+        /**
+         * Returns the database with this name. May block.
+         *
+         * @param create whether to create the database if it does not exist
+         */
+        SessionSource find(String name, boolean create) throws SessionException;
+    }
+
+    private final Databases databases;
+    private final HostLimits limits;
+    private final LongSupplier nanoClock;
+    private final ThreadPoolExecutor threads;
+    private final Set<HostedClient> clients = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger sessions = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+
+    public SessionHost(Databases databases, HostLimits limits) {
+        this(databases, limits, System::nanoTime);
+    }
+
+    SessionHost(Databases databases, HostLimits limits, LongSupplier nanoClock) {
+        this.databases = databases;
+        this.limits = limits;
+        this.nanoClock = nanoClock;
+
+        this.threads = new ThreadPoolExecutor(
+                0,
+                THREADS_PER_SESSION * limits.sessionsMax() + THREADS_RETURNING,
+                THREAD_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                LargeStack.threads("sql-session"));
+    }
+
+    /**
+     * Registers a new remote client, and returns the object that handles its messages. Closing that object closes all
+     * the client's sessions.
+     */
+    public HostedClient connect() {
+        HostedClient client = new HostedClient(this);
+        clients.add(client);
+        return client;
+    }
+
+    void remove(HostedClient client) {
+        clients.remove(client);
+    }
+
+    /** Returns the number of open sessions. */
+    public int sessions() {
+        return sessions.get();
+    }
+
+    /** Closes sessions that have exceeded the idle timeout. Should be called periodically. */
+    public void closeIdleSessions() {
+        clients.forEach(
+                client -> client.closeIdle(nanoClock.getAsLong() - limits.idle().toNanos()));
+    }
+
+    Databases databases() {
+        return databases;
+    }
+
+    ThreadPoolExecutor threads() {
+        return threads;
+    }
+
+    long nanos() {
+        return nanoClock.getAsLong();
+    }
+
+    void reserveSession() throws SessionException {
+        if (sessions.incrementAndGet() > limits.sessionsMax()) {
+            sessions.decrementAndGet();
+            throw new SessionException(
+                    Condition.UNREACHABLE,
+                    "this member has reached its limit of " + limits.sessionsMax()
+                            + " open SQL sessions; close unused connections, or connect to another member");
+        }
+    }
+
+    void releaseSession() {
+        sessions.decrementAndGet();
+    }
+
+    void addHeldBytes(long more) {
+        bytes.addAndGet(more);
+    }
+
+    boolean isFull() {
+        return bytes.get() >= limits.bytesMax();
+    }
+
+    /** Closes all sessions. Blocks for at most one second. */
+    @Override
+    public void close() {
+        clients.forEach(HostedClient::close);
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+                threads.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            threads.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

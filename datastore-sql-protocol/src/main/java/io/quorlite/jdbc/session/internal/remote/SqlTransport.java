@@ -1,0 +1,36 @@
+package io.quorlite.jdbc.session.internal.remote;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The client's transport to a {@link SessionHost}, the server for remote SQL sessions. It delivers each message at most
+ * once and returns the reply. Thread-safe and non-blocking.
+ */
+public interface SqlTransport extends AutoCloseable {
+    /**
+     * Sends a message to the server. The future completes with the server's reply, or fails with a
+     * {@link SqlTransportException}.
+     */
+    CompletableFuture<byte[]> send(byte[] message);
+
+    /**
+     * Returns how long to keep retrying after a message is lost, or 0 if a loss means that the transport has failed
+     * permanently.
+     */
+    int retryMillis();
+
+    /** Returns how long the server may wait for a call to finish before it replies that the call is still running. */
+    int waitMillis();
+
+    /** Returns the maximum size in bytes of a message that this transport can send. */
+    int messageBytesMax();
+
+    /** Returns whether the transport has closed permanently, so that no further message can reach a server. */
+    default boolean isClosed() {
+        return false;
+    }
+
+    /** Releases the transport after its session has ended. Idempotent. */
+    @Override
+    void close();
+}

@@ -1,0 +1,158 @@
+package io.quorlite.jdbc.session.internal.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorlite.jdbc.session.Column;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Page;
+import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.Results;
+import io.quorlite.jdbc.session.Results.Result;
+import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.Transaction;
+import io.quorlite.jdbc.session.Transaction.ReadLevel;
+import io.quorlite.testing.Seeds;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class MessagesTest {
+    private static final @Nullable Object[] VALUES = {
+        null,
+        0L,
+        -1L,
+        63L,
+        64L,
+        Long.MIN_VALUE,
+        Long.MAX_VALUE,
+        -0.0,
+        1e300,
+        Double.NaN,
+        "",
+        "é😀\n",
+        new byte[0],
+        new byte[] {0, -1}
+    };
+
+    private static final List<Column> COLUMNS =
+            List.of(new Column("a", "VARCHAR(20)", "t", true, false), new Column("", null, null, false, true));
+
+    private static SessionCall sent(SessionCall call) {
+        return SessionCall.decode(new MessageReader(call.encode(1 << 20)));
+    }
+
+    private static MessageWriter out() {
+        return new MessageWriter(1 << 20);
+    }
+
+    private static <T> T read(MessageWriter written, Function<MessageReader, T> reading) {
+        MessageReader in = new MessageReader(written.toBytes());
+        T read = reading.apply(in);
+        assertThat(in.remaining()).isZero();
+        return read;
+    }
+
+    @Test
+    void callsRoundTrip() {
+        Transaction transaction = new Transaction(true, true, ReadLevel.STALE);
+        Request request =
+                new Request("SELECT ?", List.of(VALUES, new Object[0], new Object[] {5L}), 7, 9, transaction, false);
+        SessionCall call = sent(new SessionCall(List.of(3L, 1L << 40), transaction, new SessionCall.Execute(request)));
+        assertThat(call.discarded()).containsExactly(3L, 1L << 40);
+        assertThat(call.begin()).isEqualTo(transaction);
+        Request arrived = ((SessionCall.Execute) call.step()).request();
+        assertThat(Arrays.deepEquals(
+                        arrived.parameters().toArray(), request.parameters().toArray()))
+                .isTrue();
+        assertThat(arrived)
+                .usingRecursiveComparison()
+                .ignoringFields("parameters")
+                .isEqualTo(request);
+        for (SessionCall.Step step : List.of(
+                new SessionCall.Commit(),
+                new SessionCall.Rollback(),
+                new SessionCall.Probe(5),
+                new SessionCall.Fetch(9, 10),
+                new SessionCall.Describe("x"))) {
+            assertThat(sent(new SessionCall(List.of(), null, step))).isEqualTo(new SessionCall(List.of(), null, step));
+        }
+    }
+
+    @Test
+    void responsesRoundTrip() {
+        Page page = new Page(List.of(VALUES, VALUES), 5);
+        Results results = new Results(
+                List.of(new Result(new Rows(COLUMNS, page), 3, -7L), new Result(null, Long.MAX_VALUE, null)));
+        MessageWriter written = out();
+        SessionResponse.write(written, results);
+        Results arrived = read(written, SessionResponse::results);
+        Rows rows = Objects.requireNonNull(arrived.all().get(0).rows());
+        assertThat(rows.columns()).isEqualTo(COLUMNS);
+        assertThat(rows.first().cursor()).isEqualTo(5);
+        assertThat(Arrays.deepEquals(rows.first().rows().toArray(), page.rows().toArray()))
+                .isTrue();
+        assertThat(arrived.all().get(0).insertedRowid()).isEqualTo(-7);
+        assertThat(arrived.all().get(1)).isEqualTo(results.all().get(1));
+
+        Description description = new Description(2, COLUMNS);
+        MessageWriter described = out();
+        SessionResponse.write(described, description);
+        assertThat(read(described, SessionResponse::description)).isEqualTo(description);
+
+        MessageWriter failed = out();
+        SessionResponse.write(failed, new SessionException("99XYZ", 77, "of a later version"));
+        SessionException failure = read(failed, SessionResponse::failure);
+        assertThat(failure.sqlState()).isEqualTo("99XYZ");
+        assertThat(failure.code()).isEqualTo(77);
+        assertThat(failure).hasMessage("of a later version");
+    }
+
+    @Test
+    void ignoresTrailingFieldsFromNewerVersions() {
+        byte[] call = new SessionCall(List.of(), null, new SessionCall.Describe("x")).encode(1 << 10);
+        byte[] longer = Arrays.copyOf(call, call.length + 5);
+        assertThat(SessionCall.decode(new MessageReader(longer)).step()).isEqualTo(new SessionCall.Describe("x"));
+    }
+
+    @Test
+    void rejectsUnknownAndCorruptMessagesWithoutFailing() {
+        try (SessionHost host = new SessionHost(
+                (name, create) -> {
+                    throw new SessionException(Condition.UNREACHABLE, "there is none");
+                },
+                new HostLimits(1_000, 1 << 20, Duration.ofMinutes(1)))) {
+            HostedClient client = host.connect();
+            Reply reply = Reply.decode(client.handle(new byte[] {9, 9}).join());
+            assertThat(Objects.requireNonNull(reply.rejection()).is(Condition.REFUSED))
+                    .isTrue();
+            assertThat(reply.rejection()).hasMessageContaining("older");
+            long seed = Seeds.first();
+            Random random = new Random(seed);
+            byte[] sound = RemoteRequest.call(
+                    1,
+                    1,
+                    1_000,
+                    true,
+                    "x",
+                    new SessionCall(List.of(), null, new SessionCall.Execute(Request.of("SELECT ?", VALUES)))
+                            .encode(1 << 10));
+            for (int i = 0; i < 2_000; i++) {
+                byte[] spoiled = Arrays.copyOf(sound, random.nextInt(sound.length + 1));
+                for (int changes = random.nextInt(3); changes > 0 && spoiled.length > 2; changes--) {
+                    spoiled[2 + random.nextInt(spoiled.length - 2)] = (byte) random.nextInt();
+                }
+                assertThatCode(() -> Reply.decode(client.handle(spoiled).join()))
+                        .as("seed %d", seed)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.quorlite.etcd.internal.auth;
+
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.quorlite.auth.AuthException;
+import io.quorlite.auth.Caller;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.StoreClient;
+import io.quorlite.etcd.AccessConfig;
+import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.server.internal.flow.CallOrigin;
+import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.watch.WatchSink;
+import io.quorlite.watch.WatchStream;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates every gRPC call, and rejects the call if the method's rule in {@link CallRules} forbids it.
+ *
+ * <p>Permissions that depend on the request, such as key ranges, are checked by the store. Services must therefore use
+ * the caller's {@link StoreClient} from this class, never the {@link Datastore} directly.
+ *
+ * <p>While authentication is disabled, calls pass unchecked. If such a call carries a token, the token is still looked
+ * up first, because this member may not yet have applied the log entry that enabled authentication. Thread-safe.
+ */
+public final class AuthInterceptor implements ServerInterceptor {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    /** The header that carries the token of a JSON-over-HTTP call. */
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final String BEARER = "Bearer ";
+
+    private static final Context.Key<StoreClient> CLIENT = Context.key("store-client");
+
+    /**
+     * The gRPC context key that marks a watch stream whose auth token is invalid. Such a stream is accepted, and each
+     * of its watches is rejected.
+     */
+    private static final Context.Key<Boolean> UNKNOWN_TOKEN = Context.key("strange-token");
+
+    private final Datastore store;
+    private final AccessConfig config;
+    private final CallerTokens tokens;
+    private final StoreClient anonymous;
+
+    public AuthInterceptor(Datastore store, AccessConfig config, CallerTokens tokens) {
+        this.store = store;
+        this.config = config;
+        this.tokens = tokens;
+        this.anonymous = store.client(Caller.NOBODY);
+    }
+
+    /** Creates an interceptor with the default authentication settings and etcd's simple tokens. */
+    public AuthInterceptor(Datastore store) {
+        this(store, AccessConfig.DEFAULT, CallerTokens.simple(store.logins()));
+    }
+
+    /**
+     * Returns a {@link StoreClient} that acts with the permissions of the current gRPC call's user. Must be called on
+     * the thread that received the request.
+     */
+    public StoreClient store() {
+        StoreClient named = CLIENT.get();
+        return named == null ? anonymous : named;
+    }
+
+    /** Opens a watch stream for the caller of the current gRPC call. */
+    public WatchStream watch(WatchSink sink) {
+        return UNKNOWN_TOKEN.get() == null ? store().watch(sink) : new RejectingWatchStream(sink, store::revision);
+    }
+
+    /**
+     * Wraps {@code service} with this interceptor.
+     *
+     * @throws IllegalStateException if a method of the service has no authorization rule in {@link CallRules}
+     */
+    public BindableService wrap(BindableService service) {
+        ServerServiceDefinition definition = ServerInterceptors.intercept(service.bindService(), this);
+        definition.getMethods().stream()
+                .map(method -> method.getMethodDescriptor())
+                .map(MethodDescriptor::getFullMethodName)
+                .forEach(CallRules::of);
+        return () -> definition;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String token = token(headers);
+        if (token == null && !store.logins().areNeeded()) {
+            return next.startCall(call, headers);
+        }
+        CallRules rule = CallRules.of(call.getMethodDescriptor().getFullMethodName());
+        if (token == null || rule == CallRules.ANYBODY) {
+            return begin(rule, callerOf(CallOrigin.of(call)), call, headers, next);
+        }
+        CompletableFuture<Optional<Caller>> found = tokens.find(token);
+        Supplier<ServerCall.Listener<Q>> serving =
+                () -> renewingToken(token, call, begin(rule, found, call, headers, next));
+        return found.isDone() ? serving.get() : defer(found, call, serving);
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        String token = headers.get(TOKEN);
+        String presented = token == null ? headers.get(AUTHORIZATION) : token;
+        return presented != null && presented.startsWith(BEARER) ? presented.substring(BEARER.length()) : presented;
+    }
+
+    private Caller callerOf(CallOrigin origin) {
+        X509Certificate certificate = origin.certificate();
+        if (certificate != null) {
+            return config.holders().apply(certificate);
+        }
+        return origin.local() && config.socketsAreTrusted() ? Caller.HOST : Caller.NOBODY;
+    }
+
+    private <Q, R> ServerCall.Listener<Q> begin(
+            CallRules rule, Caller caller, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        StoreClient client = store.client(caller);
+        try {
+            rule.require(client.rights());
+        } catch (AuthException denied) {
+            return reject(call, StatusMapper.of(denied));
+        }
+        return Contexts.interceptCall(Context.current().withValue(CLIENT, client), call, headers, next);
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> reject(ServerCall<Q, R> call, Status status) {
+        call.close(status, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Wraps the listener of a client stream so that each incoming message renews the token that opened the stream. */
+    private <Q> ServerCall.Listener<Q> renewingToken(
+            String token, ServerCall<Q, ?> call, ServerCall.Listener<Q> served) {
+        return call.getMethodDescriptor().getType().clientSendsOneMessage()
+                ? served
+                : new SimpleForwardingServerCallListener<>(served) {
+                    @Override
+                    public void onMessage(Q message) {
+                        tokens.renew(token);
+                        super.onMessage(message);
+                    }
+                };
+    }
+
+    /**
+     * Starts or rejects a gRPC call according to the result of looking up its auth token.
+     *
+     * @param found the token lookup, which must be complete
+     */
+    private <Q, R> ServerCall.Listener<Q> begin(
+            CallRules rule,
+            CompletableFuture<Optional<Caller>> found,
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next) {
+        if (!store.logins().areNeeded()) {
+            return next.startCall(call, headers);
+        }
+        Optional<Caller> caller;
+        try {
+            caller = found.join();
+        } catch (CompletionException | CancellationException failed) {
+            return reject(call, StatusMapper.of(failed));
+        }
+        if (caller.isPresent()) {
+            return begin(rule, caller.get(), call, headers, next);
+        }
+        return rule == CallRules.WATCH
+                ? Contexts.interceptCall(Context.current().withValue(UNKNOWN_TOKEN, true), call, headers, next)
+                : reject(call, StatusMapper.INVALID_TOKEN);
+    }
+
+    /**
+     * Defers the start of a gRPC call until the lookup of its auth token completes. The lookup may wait for this member
+     * to catch up with the Raft log.
+     */
+    private static <Q> ServerCall.Listener<Q> defer(
+            CompletableFuture<?> found, ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> serving) {
+        DeferredCall<Q> deferred = new DeferredCall<>();
+        var unused =
+                found.whenCompleteAsync((caller, failure) -> deferred.begin(serving), ClientConnection.loopOf(call));
+        return deferred;
+    }
+}

@@ -1,0 +1,190 @@
+package io.quorlite.etcd.internal.service;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.MemberOrders;
+import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.etcd.internal.codec.ProtoMapper;
+import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.etcd.proto.rpc.ClusterGrpc;
+import io.quorlite.etcd.proto.rpc.Member;
+import io.quorlite.etcd.proto.rpc.MemberAddRequest;
+import io.quorlite.etcd.proto.rpc.MemberAddResponse;
+import io.quorlite.etcd.proto.rpc.MemberListRequest;
+import io.quorlite.etcd.proto.rpc.MemberListResponse;
+import io.quorlite.etcd.proto.rpc.MemberPromoteRequest;
+import io.quorlite.etcd.proto.rpc.MemberPromoteResponse;
+import io.quorlite.etcd.proto.rpc.MemberRemoveRequest;
+import io.quorlite.etcd.proto.rpc.MemberRemoveResponse;
+import io.quorlite.etcd.proto.rpc.MemberUpdateRequest;
+import io.quorlite.etcd.proto.rpc.MemberUpdateResponse;
+import io.quorlite.members.ExpectedMember;
+import io.quorlite.replication.PeerAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * etcd's Cluster service. As in etcd, a member that has been added but not started is listed without a name. Unlike in
+ * etcd, such a member does not count towards the quorum, because it joins the Raft group only after it responds. More
+ * members can therefore be added at once than etcd allows. Thread-safe.
+ */
+public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+    /** The revision in response headers. Membership is not part of the key space and has no revision. */
+    private static final long NO_REVISION = 0;
+
+    private final Datastore store;
+    private final MemberOrders membership;
+    private final ProtoMapper mapper;
+
+    public ClusterService(Datastore store, ProtoMapper mapper) {
+        this.store = store;
+        this.membership = store.memberOrders();
+        this.mapper = mapper;
+    }
+
+    @Override
+    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
+        StatusMapper.REPLIES.send(
+                client,
+                () -> request.getLinearizable() ? store.checkLinearizable() : CompletableFuture.completedFuture(0L),
+                ignored -> MemberListResponse.newBuilder()
+                        .setHeader(mapper.header(NO_REVISION))
+                        .addAllMembers(members())
+                        .build());
+    }
+
+    @Override
+    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
+        StatusMapper.REPLIES.send(
+                client,
+                () -> {
+                    ExpectedMember joiningMember =
+                            MemberOrders.newcomer(address(request.getPeerURLsList()), request.getIsLearner());
+                    return membership.add(joiningMember).thenApply(outcome -> {
+                        requireSuccess(outcome, request.getIsLearner());
+                        return joiningMember;
+                    });
+                },
+                joiningMember -> MemberAddResponse.newBuilder()
+                        .setHeader(mapper.header(NO_REVISION))
+                        .setMember(member(joiningMember))
+                        .addAllMembers(members())
+                        .build());
+    }
+
+    @Override
+    public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
+        change(
+                client,
+                () -> membership.remove(request.getID()),
+                members -> MemberRemoveResponse.newBuilder()
+                        .setHeader(mapper.header(NO_REVISION))
+                        .addAllMembers(members.stream()
+                                .filter(member ->
+                                        // a member that removes itself would still list itself
+                                        member.getID() != request.getID())
+                                .toList())
+                        .build());
+    }
+
+    @Override
+    public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
+        change(
+                client,
+                () -> membership.promote(request.getID()),
+                members -> MemberPromoteResponse.newBuilder()
+                        .setHeader(mapper.header(NO_REVISION))
+                        .addAllMembers(members)
+                        .build());
+    }
+
+    @Override
+    public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
+        change(
+                client,
+                () -> membership.move(request.getID(), address(request.getPeerURLsList())),
+                members -> MemberUpdateResponse.newBuilder()
+                        .setHeader(mapper.header(NO_REVISION))
+                        .addAllMembers(members)
+                        .build());
+    }
+
+    private <R> void change(
+            StreamObserver<R> client,
+            Supplier<CompletableFuture<MemberOutcome>> operation,
+            Function<List<Member>, R> reply) {
+        StatusMapper.REPLIES.send(client, operation, outcome -> {
+            requireSuccess(outcome, false);
+            return reply.apply(members());
+        });
+    }
+
+    private static PeerAddress address(List<String> urls) {
+        return PeerUrls.address(urls)
+                .orElseThrow(() -> Status.INVALID_ARGUMENT
+                        .withDescription("etcdserver: given member URLs are invalid")
+                        .asRuntimeException());
+    }
+
+    /** Throws etcd's error for the outcome of a membership change, unless the change succeeded. */
+    private static void requireSuccess(MemberOutcome outcome, boolean learner) {
+        Status status = switch (outcome) {
+            case DONE -> Status.OK;
+            case NO_SUCH_MEMBER -> Status.NOT_FOUND.withDescription("etcdserver: member not found");
+            case NOT_A_LEARNER ->
+                Status.FAILED_PRECONDITION.withDescription("etcdserver: can only promote a learner member");
+            case NOT_IN_SYNC ->
+                Status.FAILED_PRECONDITION.withDescription(
+                        "etcdserver: can only promote a learner member which is in sync with leader");
+            case ADDRESS_TAKEN -> Status.FAILED_PRECONDITION.withDescription("etcdserver: Peer URLs already exists");
+            case UNHEALTHY -> Status.UNAVAILABLE.withDescription("etcdserver: unhealthy cluster");
+            case LAST_VOTER -> notEnough();
+            case TOO_MANY ->
+                learner
+                        ? Status.FAILED_PRECONDITION.withDescription("etcdserver: too many learner members in cluster")
+                        : notEnough();
+            case NO_NETWORK ->
+                Status.FAILED_PRECONDITION.withDescription(
+                        "cannot add a member: this member was started without a peer address, so no other member"
+                                + " can reach it");
+        };
+        if (!status.isOk()) {
+            throw status.asRuntimeException();
+        }
+    }
+
+    /** Returns etcd's "not enough started members" error, which etcd also sends with the code UNKNOWN. */
+    private static Status notEnough() {
+        return Status.UNKNOWN.withDescription("etcdserver: re-configuration failed due to not enough started members");
+    }
+
+    /**
+     * Returns the cluster's members, including those that were added but have not started yet, sorted by ID as in etcd.
+     */
+    private List<Member> members() {
+        Stream<Member> started = store.members().stream()
+                .map(member -> Member.newBuilder()
+                        .setID(member.id())
+                        .setName(member.name())
+                        .addPeerURLs(PeerUrls.of(member.peerAddress(), membership.isSecured()))
+                        .addAllClientURLs(member.clientUrls())
+                        .setIsLearner(member.learner())
+                        .build());
+        Stream<Member> expected = membership.expected().stream().map(this::member);
+        return Stream.concat(started, expected)
+                .sorted((one, other) -> Long.compareUnsigned(one.getID(), other.getID()))
+                .toList();
+    }
+
+    private Member member(ExpectedMember expected) {
+        return Member.newBuilder()
+                .setID(expected.id())
+                .addPeerURLs(PeerUrls.of(expected.address(), membership.isSecured()))
+                .setIsLearner(expected.learner())
+                .build();
+    }
+}

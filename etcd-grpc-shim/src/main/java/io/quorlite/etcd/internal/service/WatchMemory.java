@@ -1,0 +1,113 @@
+package io.quorlite.etcd.internal.service;
+
+import io.quorlite.server.internal.flow.EncodedReply;
+import io.quorlite.watch.WatchEvent;
+import io.quorlite.watch.WatchMessage;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the memory of the events that are queued for all watch clients, against one shared limit. An event that is in
+ * several clients' queues counts once. While the limit is reached, every queue reports that it is full; the watches
+ * then read the missed events from the key-value history later. Thread-safe.
+ */
+final class WatchMemory {
+    private static final int KINDS = 2; // events with and without prev_kv are encoded separately
+
+    private final long bytesMax;
+    private final Runnable onAvailable;
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile boolean callbackDue;
+
+    // The most recently counted event batch, without and with prev_kv. The next message often carries the same events
+    // for another client, and then shares the allocation. Guarded by this.
+    private final @Nullable WatchEvent[] lastEvent = new @Nullable WatchEvent[KINDS];
+    private final @Nullable Allocation[] lastAllocation = new @Nullable Allocation[KINDS];
+
+    /**
+     * Creates the tracker of queued watch events.
+     *
+     * @param bytesMax the limit for all watch clients together
+     * @param onAvailable called when memory is available again after {@link #isFull} returned true
+     */
+    WatchMemory(long bytesMax, Runnable onAvailable) {
+        this.bytesMax = bytesMax;
+        this.onAvailable = onAvailable;
+    }
+
+    /**
+     * The size of one batch of encoded watch events, with a count of the client queues that hold the batch. The size
+     * counts against the memory limit while at least one queue holds the batch.
+     */
+    private final class Allocation implements EncodedReply.Lender {
+        private final long size;
+        private final AtomicInteger queues = new AtomicInteger();
+
+        Allocation(long size) {
+            this.size = size;
+        }
+
+        void enter() {
+            if (queues.getAndIncrement() == 0) {
+                bytes.addAndGet(size);
+            }
+        }
+
+        @Override
+        public void release(List<byte[]> parts) {
+            if (queues.decrementAndGet() == 0) {
+                bytes.addAndGet(-size);
+                if (callbackDue && !isLow()) {
+                    callbackDue = false;
+                    onAvailable.run();
+                }
+            }
+        }
+    }
+
+    /**
+     * Counts a batch of watch events against the memory limit until its last response has been written to the client.
+     *
+     * @param frames the responses that encode {@code message}
+     */
+    synchronized void hold(WatchMessage.Events message, List<EncodedReply> frames) {
+        long size = 0;
+        for (EncodedReply frame : frames) {
+            size += frame.sizeBytes();
+        }
+        List<WatchEvent> events = message.events();
+        int kind = message.prevKv() ? 1 : 0;
+        WatchEvent event = events.get(events.size() - 1);
+        Allocation held = lastAllocation[kind];
+        if (held == null || event != lastEvent[kind] || size > held.size) {
+            held = new Allocation(size);
+            lastAllocation[kind] = held;
+            lastEvent[kind] = event;
+        }
+        held.enter();
+        frames.get(frames.size() - 1).lentBy(held);
+    }
+
+    boolean isFull() {
+        if (bytes.get() < bytesMax) {
+            return false;
+        }
+        callbackDue = true;
+        // check again: a release just before callbackDue was set would not run the callback
+        return bytes.get() >= bytesMax;
+    }
+
+    /**
+     * Returns whether queued watch events use more than three quarters of the memory limit. The streams of clients that
+     * have stopped reading are then closed.
+     */
+    boolean isLow() {
+        return bytes.get() > bytesMax / 4 * 3;
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+}

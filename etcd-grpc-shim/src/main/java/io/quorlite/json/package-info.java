@@ -1,8 +1,0 @@
-/**
- * JSON encoding of gRPC messages, for plain HTTP clients. The server's entry point is
- * {@link io.quorlite.json.JsonForm}. Messages follow protobuf's JSON mapping, and errors follow grpc-gateway's format.
- */
-@NullMarked
-package io.quorlite.json;
-
-import org.jspecify.annotations.NullMarked;

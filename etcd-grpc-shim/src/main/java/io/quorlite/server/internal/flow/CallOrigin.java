@@ -1,0 +1,44 @@
+package io.quorlite.server.internal.flow;
+
+import io.grpc.Attributes;
+import io.grpc.ServerCall;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity of a gRPC caller, as established by its connection.
+ *
+ * @param certificate the client's TLS certificate, or null without TLS
+ * @param local whether the call came over a Unix socket, to which file permissions control access
+ */
+public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
+    /**
+     * The key of the gRPC call attribute that holds a call's {@link CallOrigin}. The server sets the attribute for its
+     * own connections; code that dispatches calls from elsewhere must set it explicitly.
+     */
+    public static final Attributes.Key<CallOrigin> KEY = Attributes.Key.create("call-origin");
+
+    private static final CallOrigin UNKNOWN = new CallOrigin(null, false);
+
+    public static CallOrigin of(ServerCall<?, ?> call) {
+        CallOrigin known = call.getAttributes().get(KEY);
+        return known == null ? UNKNOWN : known;
+    }
+
+    public static CallOrigin of(Channel channel, @Nullable SslHandler tls) {
+        return new CallOrigin(
+                tls == null ? null : certificate(tls), !(channel.localAddress() instanceof InetSocketAddress));
+    }
+
+    private static @Nullable X509Certificate certificate(SslHandler tls) {
+        try {
+            return (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException e) {
+            return null;
+        }
+    }
+}

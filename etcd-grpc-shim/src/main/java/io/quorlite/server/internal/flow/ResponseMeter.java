@@ -1,0 +1,176 @@
+package io.quorlite.server.internal.flow;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.quorlite.server.internal.http.ServiceFamily;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * Creates gRPC interceptors that count the response bytes that clients have not read yet, and that limit the number of
+ * long-lived calls, such as watches. The interceptors must be installed at a layer where messages are encoded bytes.
+ * Thread-safe.
+ */
+public final class ResponseMeter {
+    /** The smallest buffer that gRPC allocates for a response. */
+    private static final int BUFFER_BYTES_MIN = 4 << 10;
+
+    private final int streamsMax;
+    private final AtomicInteger streams = new AtomicInteger();
+
+    /**
+     * Creates the meter.
+     *
+     * @param streamsMax the limit of long-lived calls (watches, keep-alives, lock waits and so on) over all clients
+     */
+    public ResponseMeter(int streamsMax) {
+        this.streamsMax = streamsMax;
+    }
+
+    /**
+     * Returns the interceptor that counts unread responses and limits long-lived calls for one group of gRPC services.
+     *
+     * @param errors creates the error status for a call over the limit
+     * @param waits whether a unary method may wait indefinitely, and so counts as long-lived; see
+     *     {@link ServiceFamily#waits}
+     */
+    public ServerInterceptor interceptor(ErrorStatuses errors, Predicate<String> waits) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+                boolean longLived = !method.getType().serverSendsOneMessage() || waits.test(method.getFullMethodName());
+                return intercept(call, headers, next, errors, longLived);
+            }
+        };
+    }
+
+    private <Q, R> ServerCall.Listener<Q> intercept(
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next,
+            ErrorStatuses errors,
+            boolean longLived) {
+        ClientConnection connection = call.getAttributes().get(ClientConnection.KEY);
+        if (connection == null) {
+            return next.startCall(call, headers);
+        }
+        ClientConnection.Unread unread = connection.begin();
+        if (!longLived) {
+            return new MeteredListener<>(next.startCall(new MeteredCall<>(call, unread), headers), unread);
+        }
+        if (streams.incrementAndGet() > streamsMax) {
+            streams.decrementAndGet();
+            call.close(
+                    errors.overloaded("the limit of " + streamsMax
+                            + " open streams, which depends on this member's memory, is reached"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return new StreamListener<>(next.startCall(new MeteredStream<>(call, unread), headers), unread, streams);
+    }
+
+    private static long size(Object message) {
+        try {
+            return Math.max(BUFFER_BYTES_MIN, ((InputStream) message).available());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("cannot determine the size of an in-memory message", impossible);
+        }
+    }
+
+    private static class MeteredCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        final ClientConnection.Unread unread;
+
+        MeteredCall(ServerCall<Q, R> call, ClientConnection.Unread unread) {
+            super(call);
+            this.unread = unread;
+        }
+
+        /**
+         * Sends the response, and only then adds its size to the call's unread bytes. Sending returns a range
+         * response's pooled buffers, which count against the same memory limit, so this order avoids counting the
+         * response twice.
+         */
+        @Override
+        public void sendMessage(R message) {
+            long size = size(message);
+            super.sendMessage(message);
+            unread.sent(size);
+        }
+    }
+
+    /**
+     * A streaming gRPC call whose unread response bytes are counted. Whenever gRPC reports the stream as ready, all
+     * responses sent so far count as read, although up to 32 KiB may still be buffered.
+     */
+    private static final class MeteredStream<Q, R> extends MeteredCall<Q, R> {
+        MeteredStream(ServerCall<Q, R> call, ClientConnection.Unread unread) {
+            super(call, unread);
+        }
+
+        @Override
+        public void sendMessage(R message) {
+            super.sendMessage(message);
+            if (isReady()) {
+                unread.markRead(); // otherwise the listener's onReady does this
+            }
+        }
+    }
+
+    private static class MeteredListener<Q> extends SimpleForwardingServerCallListener<Q> {
+        final ClientConnection.Unread unread;
+
+        MeteredListener(ServerCall.Listener<Q> listener, ClientConnection.Unread unread) {
+            super(listener);
+            this.unread = unread;
+        }
+
+        @Override
+        public void onComplete() {
+            unread.end();
+            super.onComplete();
+        }
+
+        @Override
+        public void onCancel() {
+            unread.end();
+            super.onCancel();
+        }
+    }
+
+    private static final class StreamListener<Q> extends MeteredListener<Q> {
+        private final AtomicInteger streams;
+
+        StreamListener(ServerCall.Listener<Q> listener, ClientConnection.Unread unread, AtomicInteger streams) {
+            super(listener, unread);
+            this.streams = streams;
+        }
+
+        @Override
+        public void onReady() {
+            unread.markRead();
+            super.onReady();
+        }
+
+        @Override
+        public void onComplete() {
+            streams.decrementAndGet();
+            super.onComplete();
+        }
+
+        @Override
+        public void onCancel() {
+            streams.decrementAndGet();
+            super.onCancel();
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorlite.server.internal.grpc;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorlite.tls.CertificateCheck;
+import io.quorlite.tls.TlsIdentity;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mutual TLS for the TCP listeners. Every client must present a certificate. The certificate is checked after the
+ * handshake and then every three seconds, to detect revocation. Thread-safe.
+ */
+public final class ConnectionSecurity {
+    private static final long RECHECK_SECONDS = 3;
+    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+    /**
+     * The ALPN protocols, in order of preference. gRPC clients offer only h2. A client that offers both, such as curl,
+     * wants an HTTP endpoint like {@code /health}, and those are served only over HTTP/1.1.
+     */
+    private static final String[] APPLICATION_PROTOCOLS = {"http/1.1", "h2"};
+
+    private final TlsIdentity identity;
+    private final CertificateCheck check;
+    private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(ConnectionSecurity.class));
+
+    public ConnectionSecurity(TlsIdentity identity, CertificateCheck check) {
+        this.identity = identity;
+        this.check = check;
+    }
+
+    SslHandler newHandler() {
+        SSLEngine engine = identity.acceptingEngine();
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setNeedClientAuth(true);
+        parameters.setProtocols(PROTOCOLS);
+        parameters.setApplicationProtocols(APPLICATION_PROTOCOLS);
+        engine.setSSLParameters(parameters);
+        return new SslHandler(engine);
+    }
+
+    /**
+     * Checks the client after the TLS handshake, and returns whether the connection is admitted. Closes the connection
+     * if its certificate is rejected now or at a later check.
+     */
+    boolean admit(ChannelHandlerContext ctx, SslHandler tls, SslHandshakeCompletionEvent handshake) {
+        Channel channel = ctx.channel();
+        if (!handshake.isSuccess()) {
+            // Do not log clients that just disconnect, as Kubernetes API servers do at startup.
+            if (!(handshake.cause() instanceof ClosedChannelException)) {
+                logRejection(channel, handshake.cause().getMessage());
+            }
+            return false; // the TLS handler closes the channel
+        }
+        if (closeIfRejected(channel, tls)) {
+            return false;
+        }
+        Future<?> recheck = ctx.executor()
+                .scheduleAtFixedRate(
+                        () -> closeIfRejected(channel, tls), RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
+        var unused = channel.closeFuture().addListener(closed -> recheck.cancel(false));
+        return true;
+    }
+
+    private boolean closeIfRejected(Channel channel, SslHandler tls) {
+        String rejection = rejectionReason(tls.engine());
+        if (rejection == null) {
+            return false;
+        }
+        logRejection(channel, rejection);
+        closeAbruptly(channel, tls);
+        return true;
+    }
+
+    /**
+     * Closes the connection immediately, bypassing gRPC's Netty handler, whose graceful close would wait forever for
+     * open watches.
+     */
+    private static void closeAbruptly(Channel channel, SslHandler tls) {
+        ChannelHandlerContext below = channel.pipeline().context(tls);
+        var unused = below == null ? channel.close() : below.close();
+    }
+
+    private void logRejection(Channel channel, @Nullable String reason) {
+        log.log("rejected the connection from {}: {}", channel.remoteAddress(), reason);
+    }
+
+    private @Nullable String rejectionReason(SSLEngine engine) {
+        try {
+            return check.refusal((X509Certificate) engine.getSession().getPeerCertificates()[0], 0);
+        } catch (SSLPeerUnverifiedException e) {
+            return "the client presented no certificate";
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.quorlite.server.internal.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.flow.AcceptLimit;
+import io.quorlite.server.internal.flow.ErrorStatuses;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import io.quorlite.server.internal.flow.ResponseMeter;
+import io.quorlite.server.internal.http.CorsPolicy;
+import io.quorlite.server.internal.http.HttpMethods;
+import io.quorlite.server.internal.http.HttpPaths;
+import io.quorlite.server.internal.http.HttpReply;
+import io.quorlite.server.internal.http.HttpServerContext;
+import io.quorlite.server.internal.http.ServiceFamily;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The server for the client port. It serves groups of gRPC services ({@link ServiceFamily}) and their HTTP endpoints,
+ * such as health checks and metrics, all on the same addresses and under the same client limits. Thread-safe.
+ */
+public final class GrpcServer {
+    /**
+     * The shortest permitted interval between client pings, as in etcd. Pings are permitted only during a call. A
+     * Kubernetes API server pings every 30 s.
+     */
+    private static final long PERMIT_KEEP_ALIVE_SECONDS = 5;
+
+    private static final long SERVER_PING_HOURS = 2;
+    private static final long SERVER_PING_TIMEOUT_SECONDS = 20;
+    private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
+    private static final long STOP_GRACE_SECONDS = 2;
+
+    /** The interval of the check for clients that have stopped reading their responses. */
+    private static final long STALL_CHECK_MILLIS = 1_000;
+
+    private final PortConfig config;
+    private final List<ServiceFamily> families;
+    private final List<ServerServiceDefinition> services = new ArrayList<>();
+    private final HttpServerContext http;
+    private final ResponseMemoryLimiter responseMemory;
+    private final CallCounts calls;
+    private final LeaderGate gate;
+    private final ResponseMeter meter;
+    private final MetadataLimit metadata = new MetadataLimit();
+    private final AcceptLimit connections;
+    private final ServerEventLoops loops;
+    private final List<Server> servers = new ArrayList<>();
+    private final List<Future<?>> timers;
+
+    private GrpcServer(
+            PortConfig config,
+            ReplicationView replication,
+            ResponseMemoryLimiter responseMemory,
+            CallCounts calls,
+            List<ServiceFamily> families,
+            ServerEventLoops loops) {
+        this.config = config;
+        this.families = families;
+        this.responseMemory = responseMemory;
+        this.calls = calls;
+        this.gate = new LeaderGate(replication::hasLeader);
+        this.meter = new ResponseMeter(config.clients().streamsMax());
+        this.loops = loops;
+        families.forEach(this::add);
+        this.http = new HttpServerContext(
+                HttpPaths.of(families),
+                new HttpMethods(families, services),
+                new CorsPolicy(config.pageOrigins()),
+                responseMemory,
+                calls,
+                config.messageBytesMax());
+        List<List<SocketAddress>> kinds = byKind(config.listen());
+        // TCP and Unix sockets have separate quotas, so that local tools can connect when remote clients have exhausted
+        // theirs.
+        int connectionsMax = Math.max(1, config.clients().connectionsMax() / kinds.size());
+        this.connections = new AcceptLimit("clients", connectionsMax);
+        for (List<SocketAddress> addresses : kinds) {
+            // Unix sockets get the same connection limit as TCP, because a local Kubernetes API server opens one
+            // connection per resource type.
+            boolean tcp = isTcp(addresses);
+            servers.add(server(addresses, tcp ? connections : new AcceptLimit("local clients", connectionsMax)));
+        }
+        this.timers = List.of(
+                every(LeaderGate.intervalMillis(config.electionTimeout()), gate::electionTimeoutPassed),
+                every(STALL_CHECK_MILLIS, this::checkStalledClients));
+    }
+
+    /**
+     * Starts a server on the configured addresses. If startup fails, all resources are released.
+     *
+     * @param responseMemory limits the memory of unread responses; the services in {@code families} must use the same instance
+     * @param calls receives the metrics of all calls
+     * @throws IOException if an address cannot be bound; the message names the address
+     */
+    public static GrpcServer start(
+            PortConfig config,
+            ReplicationView replication,
+            ResponseMemoryLimiter responseMemory,
+            CallCounts calls,
+            List<ServiceFamily> families)
+            throws IOException {
+        GrpcLog.install();
+        ServerEventLoops loops = ServerEventLoops.open();
+        GrpcServer server;
+        try {
+            server = new GrpcServer(config, replication, responseMemory, calls, families, loops);
+        } catch (RuntimeException e) {
+            loops.close();
+            throw e;
+        }
+        try {
+            for (Server one : server.servers) {
+                one.start();
+            }
+        } catch (IOException | RuntimeException e) {
+            server.stop();
+            throw e;
+        }
+        return server;
+    }
+
+    /** Returns the number of TCP connections that are being served. */
+    public int connections() {
+        return connections.open();
+    }
+
+    /** Returns the addresses that the server listens on. */
+    public List<SocketAddress> addresses() {
+        List<SocketAddress> addresses = new ArrayList<>();
+        for (Server server : servers) {
+            addresses.addAll(server.getListenSockets());
+        }
+        return addresses;
+    }
+
+    /**
+     * Handles a request for an HTTP health, version or metrics endpoint in process, without a network connection.
+     * {@code uri} is a path with an optional query.
+     */
+    public CompletableFuture<HttpReply> probe(String method, String uri) {
+        return http.probes().handle(method, uri);
+    }
+
+    /**
+     * Stops the server: rejects new calls, closes streams, and waits up to two seconds for calls in flight. Idempotent.
+     */
+    public void stop() {
+        timers.forEach(timer -> timer.cancel(false));
+        servers.forEach(Server::shutdown);
+        families.forEach(ServiceFamily::stop);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_GRACE_SECONDS);
+        try {
+            for (Server server : servers) {
+                server.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        servers.forEach(Server::shutdownNow);
+        loops.close();
+    }
+
+    private void checkStalledClients() {
+        responseMemory.evictStalledClients();
+        families.forEach(ServiceFamily::checkStalledClients);
+    }
+
+    private Future<?> every(long millis, Runnable task) {
+        return loops.workers().scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Groups the addresses into TCP and Unix sockets, which need separate servers because their channel types differ.
+     */
+    private static List<List<SocketAddress>> byKind(List<SocketAddress> listen) {
+        List<SocketAddress> tcp = listen.stream()
+                .filter(address -> !(address instanceof UnixDomainSocketAddress))
+                .toList();
+        List<SocketAddress> unix = listen.stream()
+                .filter(UnixDomainSocketAddress.class::isInstance)
+                .toList();
+        return List.of(tcp, unix).stream().filter(kind -> !kind.isEmpty()).toList();
+    }
+
+    private static boolean isTcp(List<SocketAddress> addresses) {
+        return addresses.get(0) instanceof InetSocketAddress;
+    }
+
+    private Server server(List<SocketAddress> addresses, AcceptLimit accepted) {
+        SocketAddress first = loops.bindable(addresses.get(0));
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(first);
+        for (SocketAddress address : addresses.subList(1, addresses.size())) {
+            builder.addListenAddress(loops.bindable(address));
+        }
+        // Unix sockets use no TLS; file permissions control access.
+        ConnectionSecurity security = isTcp(addresses) ? config.security() : null;
+        builder.protocolNegotiator(new PrefaceNegotiator(http, security))
+                .channelFactory(() -> loops.listening(first, accepted))
+                .bossEventLoopGroup(loops.acceptor())
+                .workerEventLoopGroup(loops.workers())
+                .directExecutor()
+                .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(false)
+                .keepAliveTime(SERVER_PING_HOURS, TimeUnit.HOURS)
+                .keepAliveTimeout(SERVER_PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .maxInboundMessageSize(config.messageBytesMax())
+                .maxInboundMetadataSize(MetadataLimit.READ_BYTES_MAX)
+                .maxConcurrentCallsPerConnection(config.concurrentStreamsMax())
+                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .addStreamTracerFactory(calls)
+                .intercept(metadata);
+        if (isTcp(addresses)) {
+            builder.withChildOption(ChannelOption.TCP_NODELAY, true);
+        } else {
+            // gRPC sets SO_KEEPALIVE on every connection. Unix sockets lack the option and would log a warning each
+            // time.
+            builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
+        }
+        return builder.addServices(services).build();
+    }
+
+    /**
+     * Registers a group of gRPC services, wrapped with the interceptors and metrics that apply to both gRPC and
+     * HTTP/1.1 calls.
+     */
+    private void add(ServiceFamily family) {
+        ErrorStatuses errors = new ErrorStatuses(family::status);
+        ServerInterceptor metered = meter.interceptor(errors, family::waits);
+        ServerInterceptor guarded = gate.interceptor(errors.noLeader());
+        for (BindableService service : family.services()) {
+            ServerServiceDefinition definition = MalformedRequests.wrap(service, metered);
+            calls.add(definition.getServiceDescriptor());
+            services.add(ServerInterceptors.intercept(definition, guarded));
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorlite.server.internal.grpc;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorlite.server.internal.flow.CallOrigin;
+import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.flow.MetadataMemoryHandler;
+import io.quorlite.server.internal.flow.ResponseProgressHandler;
+import io.quorlite.server.internal.http.HttpBodyAggregator;
+import io.quorlite.server.internal.http.HttpServerContext;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
+ * and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol negotiator, and its handler removes itself once
+ * the protocol is known. Thread-safe.
+ */
+final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
+
+    private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
+    private final HttpServerContext http;
+    private final @Nullable ConnectionSecurity security;
+
+    /**
+     * Creates the negotiator.
+     *
+     * @param security the TLS settings, or null for plaintext
+     */
+    PrefaceNegotiator(HttpServerContext http, @Nullable ConnectionSecurity security) {
+        this.http = http;
+        this.security = security;
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return grpc.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
+        return new Sniffer(grpcHandler);
+    }
+
+    @Override
+    public void close() {
+        grpc.close();
+    }
+
+    /**
+     * Buffers a connection's first bytes, after TLS decryption, until they show whether the client speaks HTTP/2 or
+     * HTTP/1.1. If that takes longer than the HTTP request timeout, the connection is closed.
+     */
+    private final class Sniffer extends ChannelInboundHandlerAdapter {
+        private final GrpcHttp2ConnectionHandler grpcHandler;
+        private ByteBuf first = Unpooled.EMPTY_BUFFER;
+        private @Nullable ProtocolNegotiationEvent negotiation;
+        private @Nullable SslHandler tls;
+        private boolean rejected;
+        private @Nullable Future<?> timeout;
+
+        Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
+            this.grpcHandler = grpcHandler;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            if (security != null) {
+                tls = security.newHandler();
+                ctx.pipeline().addBefore(ctx.name(), null, tls);
+            }
+            timeout = ctx.executor()
+                    .schedule((Runnable) ctx::close, HttpBodyAggregator.REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (security != null && tls != null && event instanceof SslHandshakeCompletionEvent done) {
+                rejected = !security.admit(ctx, tls, done);
+                return; // later handlers do not need the event
+            }
+            if (event instanceof ProtocolNegotiationEvent started) {
+                negotiation = started; // deferred until the connection is known to be gRPC
+            } else {
+                ctx.fireUserEventTriggered(event);
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (rejected) {
+                ReferenceCountUtil.release(message);
+                return;
+            }
+            first = Unpooled.wrappedBuffer(first, (ByteBuf) message);
+            int seen = Math.min(first.readableBytes(), PREFACE.length);
+            if (!beginsAsPreface(seen)) {
+                handOver(ctx, http::addAfter);
+            } else if (seen == PREFACE.length) {
+                handOver(ctx, this::addGrpc);
+            }
+        }
+
+        private boolean beginsAsPreface(int length) {
+            for (int i = 0; i < length; i++) {
+                if (first.getByte(first.readerIndex() + i) != PREFACE[i]) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private void handOver(ChannelHandlerContext ctx, java.util.function.Consumer<ChannelHandlerContext> protocol) {
+            ByteBuf bytes = first;
+            first = Unpooled.EMPTY_BUFFER;
+            protocol.accept(ctx);
+            ctx.fireChannelRead(bytes);
+            ctx.pipeline().remove(this);
+        }
+
+        private void addGrpc(ChannelHandlerContext ctx) {
+            ClientConnection connection = ClientConnection.open(ctx.channel(), grpcHandler, http.responseMemory());
+            ctx.pipeline()
+                    .addAfter(ctx.name(), null, grpc.newHandler(grpcHandler))
+                    .addAfter(ctx.name(), null, new MetadataMemoryHandler(connection, http.responseMemory()))
+                    .addAfter(ctx.name(), null, new ResponseProgressHandler(connection));
+            if (negotiation == null) {
+                throw new IllegalStateException("received data before gRPC started protocol negotiation");
+            }
+            ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
+                    negotiation,
+                    InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
+                            .set(ClientConnection.KEY, connection)
+                            .set(CallOrigin.KEY, CallOrigin.of(ctx.channel(), tls))
+                            .build()));
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext ctx) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            first.release();
+        }
+    }
+}

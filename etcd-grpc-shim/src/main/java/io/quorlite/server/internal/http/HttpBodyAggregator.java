@@ -1,0 +1,105 @@
+package io.quorlite.server.internal.http;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpMessage;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpContentException;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the chunks of an HTTP request body into one request. The body counts against the memory limit of
+ * {@link ResponseMemoryLimiter} from its arrival until {@link HttpHandler} has parsed it.
+ */
+public final class HttpBodyAggregator extends HttpObjectAggregator {
+    /** The body size that is accepted even if memory is exhausted, so that small requests are always served. */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    /** The time that a client has to send its complete request before it is disconnected. */
+    public static final long REQUEST_SECONDS_MAX = 60;
+
+    private final ResponseMemoryLimiter memory;
+    private int chargedBytes;
+    private boolean begun;
+    // whether this socket read produced an HTTP message, rather than just part of the headers
+    private boolean receivedPart;
+    private @Nullable Future<?> timeout; // closes the connection if a request that spans several reads takes too long
+
+    HttpBodyAggregator(ResponseMemoryLimiter memory, int bytesMax) {
+        super(bytesMax);
+        this.memory = memory;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object part) throws Exception {
+        receivedPart = true;
+        super.channelRead(ctx, part);
+    }
+
+    @Override
+    protected FullHttpMessage beginAggregation(HttpMessage request, ByteBuf body) throws Exception {
+        begun = true;
+        return super.beginAggregation(request, body);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if ((begun || !receivedPart) && timeout == null) {
+            timeout = ctx.executor().schedule((Runnable) ctx::close, REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+        receivedPart = false;
+        super.channelReadComplete(ctx);
+    }
+
+    private void requestComplete() {
+        begun = false;
+        if (timeout != null) {
+            timeout.cancel(false);
+            timeout = null;
+        }
+    }
+
+    @Override
+    protected void aggregate(FullHttpMessage request, HttpContent more) throws Exception {
+        super.aggregate(request, more);
+        int bytes = more.content().readableBytes();
+        chargedBytes += bytes;
+        if (chargedBytes <= SMALL_BYTES) {
+            memory.count(bytes);
+            return;
+        }
+        try {
+            memory.reserve(bytes);
+        } catch (DatastoreException full) {
+            memory.count(bytes); // the bytes are buffered anyway; they are released when the connection closes
+            throw full;
+        }
+    }
+
+    @Override
+    protected void finishAggregation(FullHttpMessage request) throws Exception {
+        super.finishAggregation(request);
+        requestComplete();
+        chargedBytes = 0; // HttpHandler releases the memory
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage request) {
+        ctx.fireExceptionCaught(
+                new TooLongHttpContentException("the request is larger than " + maxContentLength() + " bytes"));
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) throws Exception {
+        requestComplete();
+        memory.count(-chargedBytes);
+        chargedBytes = 0;
+        super.handlerRemoved(ctx);
+    }
+}

@@ -1,0 +1,333 @@
+package io.quorlite.server.internal.http;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpContentException;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.server.internal.flow.CallOrigin;
+import io.quorlite.server.internal.flow.ClientConnection;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the requests of one HTTP/1.1 connection sequentially: health checks, metrics, and gRPC methods called with
+ * JSON. While a request is being served, the handler keeps reading from the socket to detect a disconnect, and pauses
+ * once the next request has arrived.
+ */
+final class HttpHandler extends ChannelDuplexHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
+
+    /** The time that a client has to read a health check, metrics or error response before it is disconnected. */
+    private static final long UNREAD_SECONDS_MAX = 30;
+
+    /** How long the rest of a rejected request is read and discarded before the connection is closed. */
+    private static final long LINGER_SECONDS_MAX = 5;
+
+    /**
+     * The size up to which memory for an HTTP response or for parsing a request is granted even if the server's memory
+     * limit is reached, so that health checks and small requests are always served.
+     */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    private final HttpServerContext shared;
+    private final Queue<FullHttpRequest> waiting = new ArrayDeque<>(1);
+    private boolean serving;
+    /** Whether the server is stopping, so that the connection closes after the current request. */
+    private boolean closing;
+
+    private @Nullable HttpCall call;
+    private @Nullable ClientConnection connection;
+
+    HttpHandler(HttpServerContext shared) {
+        this.shared = shared;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object request) {
+        waiting.add((FullHttpRequest) request);
+        if (serving) {
+            ctx.channel().config().setAutoRead(false);
+        } else {
+            serveNext(ctx);
+        }
+    }
+
+    private void serveNext(ChannelHandlerContext ctx) {
+        FullHttpRequest request = waiting.poll();
+        serving = request != null;
+        if (request == null) {
+            ctx.channel().config().setAutoRead(true);
+            return;
+        }
+        int bytes = request.content().readableBytes();
+        try {
+            serve(ctx, request, new HttpResponseWriter(ctx, request, shared.cors()));
+        } finally {
+            request.release();
+            shared.responseMemory().count(-bytes);
+        }
+    }
+
+    private void serve(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter writer) {
+        if (!request.decoderResult().isSuccess()) {
+            var unused = writer.send(HttpReply.error(400, "400 Bad Request")).addListener(sent -> lingerAndClose(ctx));
+            return;
+        }
+        String path = new QueryStringDecoder(request.uri()).path();
+        HttpMethods.Served method = shared.methods().find(path);
+        HttpEncoding encoding = method == null ? shared.methods().encodingForPrefix(path) : method.encoding();
+        String origin = shared.cors().rejectedOrigin(request.headers());
+        if (request.method().equals(HttpMethod.OPTIONS) && request.headers().contains(HttpHeaderNames.ORIGIN)) {
+            send(ctx, writer, origin == null ? HttpReply.ok("") : HttpReply.error(403, rejection(origin)));
+        } else if (encoding == null) {
+            probe(ctx, request, writer);
+        } else if (origin != null) {
+            send(ctx, writer, encoding.errorReply(Status.PERMISSION_DENIED.withDescription(rejection(origin))));
+        } else if (method == null) {
+            send(ctx, writer, encoding.errorReply(Status.NOT_FOUND.withDescription("Not Found")));
+        } else if (!request.method().equals(HttpMethod.POST)) {
+            send(ctx, writer, encoding.errorReply(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
+        } else {
+            call(ctx, request, method, writer);
+        }
+    }
+
+    private static String rejection(String origin) {
+        return "cross-site request from a browser (" + origin
+                + ") rejected; to allow it, add the page's origin to the 'cors' setting";
+    }
+
+    // GET endpoints: health checks, version and metrics
+
+    private void probe(ChannelHandlerContext ctx, FullHttpRequest request, HttpResponseWriter writer) {
+        String uri = request.uri();
+        var unused = shared.probes()
+                .handle(request.method().name(), uri)
+                .exceptionally(failure -> {
+                    LOG.warn("the probe {} failed", uri, failure);
+                    return HttpReply.error(500, "500 Internal Server Error");
+                })
+                .thenAccept(reply -> ctx.executor().execute(() -> send(ctx, writer, reply)));
+    }
+
+    private void send(ChannelHandlerContext ctx, HttpResponseWriter writer, HttpReply reply) {
+        int bytes = reply.body().length();
+        try {
+            take(bytes);
+        } catch (DatastoreException full) {
+            send(ctx, writer, HttpReply.error(503, String.valueOf(full.getMessage())));
+            return;
+        }
+        ChannelFuture written = writer.send(reply);
+        Future<?> timeout = written.isDone()
+                ? null
+                : ctx.executor().schedule((Runnable) ctx::close, UNREAD_SECONDS_MAX, TimeUnit.SECONDS);
+        var unused = written.addListener(done -> {
+            shared.responseMemory().count(-bytes);
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            onResponseSent(ctx, writer);
+        });
+    }
+
+    private void take(long bytes) {
+        if (bytes <= SMALL_BYTES) {
+            shared.responseMemory().count(bytes);
+        } else {
+            shared.responseMemory().reserve(bytes);
+        }
+    }
+
+    /**
+     * Continues after a response has been sent: closes the connection, or schedules the next request on the event loop.
+     * Scheduling instead of calling directly avoids deep recursion, and lets other connections run if many requests are
+     * pipelined.
+     */
+    private void onResponseSent(ChannelHandlerContext ctx, HttpResponseWriter writer) {
+        if (writer.keepsAlive() && !closing) {
+            ctx.executor().execute(() -> serveNext(ctx));
+        } else {
+            var unused = ctx.close();
+        }
+    }
+
+    // POST calls of gRPC methods
+
+    private void call(
+            ChannelHandlerContext ctx, FullHttpRequest request, HttpMethods.Served method, HttpResponseWriter writer) {
+        HttpEncoding encoding = method.encoding();
+        List<byte[]> messages;
+        try {
+            messages = messages(encoding, request);
+            messages.forEach(this::requireSize);
+        } catch (StatusRuntimeException none) {
+            send(ctx, writer, encoding.errorReply(none.getStatus()));
+            return;
+        } catch (DatastoreException full) {
+            send(ctx, writer, encoding.errorReply(Status.UNAVAILABLE.withDescription(full.getMessage())));
+            return;
+        }
+        Metadata headers = HttpMetadata.of(request.headers());
+        var definition = method.definition();
+        ClientConnection client = connection(ctx);
+        Long timeoutNanos = HttpMetadata.timeoutNanos(request.headers());
+        HttpCall begun = new HttpCall(
+                definition.getMethodDescriptor(),
+                encoding,
+                messages,
+                writer,
+                ctx.channel(),
+                attributes(ctx, client),
+                client,
+                shared.counts()
+                        .newServerStreamTracer(definition.getMethodDescriptor().getFullMethodName(), headers));
+        call = begun;
+        Future<?> timeout = timeoutNanos == null
+                ? null
+                : ctx.executor().schedule(begun::expire, timeoutNanos, TimeUnit.NANOSECONDS);
+        begun.onEnd(() -> {
+            call = null;
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            onResponseSent(ctx, writer);
+        });
+        begun.start(definition.getServerCallHandler(), headers);
+    }
+
+    /**
+     * Parses the HTTP request body into protobuf messages. The memory for parsing counts against the server's limit,
+     * because any client can send a body before it is authenticated.
+     */
+    private List<byte[]> messages(HttpEncoding encoding, FullHttpRequest request) {
+        AtomicLong taken = new AtomicLong();
+        try {
+            return encoding.parseRequests(new ByteBufInputStream(request.content()), bytes -> {
+                take(bytes);
+                taken.addAndGet(bytes);
+            });
+        } finally {
+            shared.responseMemory().count(-taken.get());
+        }
+    }
+
+    private void requireSize(byte[] message) {
+        if (message.length > shared.messageBytesMax()) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription("grpc: received message larger than max (" + message.length + " vs. "
+                            + shared.messageBytesMax() + ")")
+                    .asRuntimeException();
+        }
+    }
+
+    private ClientConnection connection(ChannelHandlerContext ctx) {
+        if (connection == null) {
+            connection = ClientConnection.open(ctx.channel(), null, shared.responseMemory());
+        }
+        return connection;
+    }
+
+    private static Attributes attributes(ChannelHandlerContext ctx, ClientConnection connection) {
+        Attributes.Builder attributes = Attributes.newBuilder()
+                .set(ClientConnection.KEY, connection)
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress());
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        attributes.set(CallOrigin.KEY, CallOrigin.of(ctx.channel(), tls));
+        if (tls != null) {
+            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+        }
+        return attributes.build();
+    }
+
+    // closing the connection
+
+    /**
+     * Closes the connection after the current request. gRPC calls this at shutdown, and forces the close after two
+     * seconds.
+     */
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        if (!serving) {
+            var unused = ctx.close(promise);
+            return;
+        }
+        closing = true;
+        var unused = ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        for (FullHttpRequest request = waiting.poll(); request != null; request = waiting.poll()) {
+            shared.responseMemory().count(-request.content().readableBytes());
+            request.release();
+        }
+        if (call != null) {
+            call.cancel();
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        HttpReply reply = rejection(cause);
+        if (reply == null || serving) {
+            LOG.debug("HTTP connection closed", cause);
+            var unused = ctx.close();
+            return;
+        }
+        // Stop serving: the rest of this request would be parsed as the next request.
+        serving = true;
+        ctx.channel().config().setAutoRead(false);
+        var unused = HttpResponseWriter.sendAndClose(ctx, reply).addListener(sent -> lingerAndClose(ctx));
+    }
+
+    /**
+     * Discards further input until the client closes the connection or a timeout expires. Closing immediately would
+     * send a TCP reset, and the client could lose the response.
+     */
+    private static void lingerAndClose(ChannelHandlerContext ctx) {
+        ctx.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext first, Object rest) {
+                ReferenceCountUtil.release(rest);
+            }
+        });
+        ctx.channel().config().setAutoRead(true);
+        Future<?> timeout = ctx.executor().schedule((Runnable) ctx::close, LINGER_SECONDS_MAX, TimeUnit.SECONDS);
+        var unused = ctx.channel().closeFuture().addListener(closed -> timeout.cancel(false));
+    }
+
+    private static @Nullable HttpReply rejection(Throwable cause) {
+        if (cause instanceof TooLongHttpContentException tooLong) {
+            return HttpReply.error(413, String.valueOf(tooLong.getMessage()));
+        }
+        return ResponseMemoryLimiter.isRejection(cause)
+                ? HttpReply.error(503, ResponseMemoryLimiter.REJECTION_MESSAGE)
+                : null;
+    }
+}

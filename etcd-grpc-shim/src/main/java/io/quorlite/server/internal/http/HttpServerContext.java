@@ -1,0 +1,35 @@
+package io.quorlite.server.internal.http;
+
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+
+/**
+ * The state that all HTTP/1.1 connections of a server share.
+ *
+ * @param probes the GET endpoints, such as health checks and metrics
+ * @param responseMemory the memory limiter for request bodies and responses
+ * @param messageBytesMax the size limit of a decoded request message
+ */
+public record HttpServerContext(
+        HttpPaths probes,
+        HttpMethods methods,
+        CorsPolicy cors,
+        ResponseMemoryLimiter responseMemory,
+        CallCounts counts,
+        int messageBytesMax) {
+    /**
+     * How many times larger than the gRPC message size limit an HTTP request body may be. In JSON, Base64 adds a third
+     * to the size, and there may be whitespace.
+     */
+    private static final int BODY_FACTOR = 2;
+
+    /** Adds the HTTP/1.1 handlers to the pipeline after {@code ctx}. */
+    public void addAfter(ChannelHandlerContext ctx) {
+        ctx.pipeline()
+                .addAfter(ctx.name(), null, new HttpHandler(this))
+                .addAfter(ctx.name(), null, new HttpBodyAggregator(responseMemory, BODY_FACTOR * messageBytesMax))
+                .addAfter(ctx.name(), null, new HttpServerCodec());
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorlite.etcd.internal.concurrency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.auth.Caller;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.StoreClient;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the race between acquiring a lock and ending the wait. If the wait ends before the client is notified, the lock
+ * must be released.
+ */
+@Timeout(60)
+@RealTime
+@SafetyVerdict
+class WaiterTest {
+    @TempDir
+    Path folder;
+
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    private Datastore store;
+    private WaitQueue line;
+    private QueueEntry before;
+    private Waiter turn;
+
+    @BeforeEach
+    void waitBehindAnother() throws Exception {
+        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        StoreClient client = store.client(Caller.NOBODY);
+        line = new WaitQueue(client, Bytes.utf8("line"));
+        before = line.enter(0, Bytes.EMPTY).get().entry();
+        turn = Waiter.await(client, line, 0, null, tasks::add);
+        next().run(); // handles the queue entry
+        next().run(); // reads the queue and starts waiting
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void releasesLockIfWaitEndsBeforeAcquisitionIsSeen() throws Exception {
+        line.leave(before).get();
+        next().run(); // handles the holder's departure and reads the queue again
+        Runnable sees = next();
+
+        turn.cancel(new IllegalStateException("over"));
+        next().run();
+        sees.run();
+
+        assertThat(turn.markReported()).isFalse();
+        awaitEmptyQueue();
+        assertThat(turn.acquired()).isCompletedExceptionally();
+    }
+
+    @Test
+    void releasesLockIfWaitEndsBeforeClientIsNotified() throws Exception {
+        line.leave(before).get();
+        next().run();
+        next().run();
+        assertThat(turn.acquired()).isCompleted();
+
+        turn.cancel(new IllegalStateException("over"));
+        next().run();
+
+        assertThat(turn.markReported()).isFalse();
+        awaitEmptyQueue();
+    }
+
+    @Test
+    void keepsLockAfterClientIsNotified() throws Exception {
+        line.leave(before).get();
+        next().run();
+        next().run();
+        assertThat(turn.markReported()).isTrue();
+
+        turn.cancel(new IllegalStateException("over"));
+        next().run();
+
+        assertThat(line.first(0).get().kvs())
+                .singleElement()
+                .matches(kv -> kv.key().equals(turn.acquired().join().entry().key()));
+    }
+
+    private Runnable next() throws InterruptedException {
+        Runnable task = tasks.poll(30, TimeUnit.SECONDS);
+        assertThat(task).isNotNull();
+        return task;
+    }
+
+    private void awaitEmptyQueue() throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!line.first(0).get().kvs().isEmpty() && System.nanoTime() < deadlineNanos) {
+            TimeUnit.MILLISECONDS.sleep(2);
+        }
+        assertThat(line.first(0).get().kvs()).isEmpty();
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorlite.server.internal.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import io.quorlite.server.internal.http.CorsPolicy;
+import io.quorlite.server.internal.http.HttpMethods;
+import io.quorlite.server.internal.http.HttpPaths;
+import io.quorlite.server.internal.http.HttpServerContext;
+import io.quorlite.server.internal.http.ServiceFamily;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Serves one gRPC service and some probes on a separate port. The test decides when election timeouts elapse. */
+public final class ServedService implements AutoCloseable {
+    private final LeaderGate gate;
+    private final Server server;
+
+    public ServedService(
+            BindableService service,
+            Map<String, ServiceFamily.Probe> probes,
+            BooleanSupplier hasLeader,
+            Status noLeader)
+            throws IOException {
+        gate = new LeaderGate(hasLeader);
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .protocolNegotiator(new PrefaceNegotiator(
+                        new HttpServerContext(
+                                new HttpPaths(probes),
+                                new HttpMethods(List.of(), List.of()),
+                                new CorsPolicy(Set.of()),
+                                new ResponseMemoryLimiter(Long.MAX_VALUE),
+                                new CallCounts(),
+                                1 << 20),
+                        null))
+                .directExecutor()
+                .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
+                .build()
+                .start();
+    }
+
+    public int port() {
+        return server.getPort();
+    }
+
+    public void electionTimeoutPassed() {
+        gate.electionTimeoutPassed();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
+    }
+}

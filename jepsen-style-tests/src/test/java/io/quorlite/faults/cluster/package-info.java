@@ -1,5 +1,0 @@
-/** System tests of real clusters that are created and changed through the CLI, under faults and load. */
-@NullMarked
-package io.quorlite.faults.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Checkers that compare API servers' lists and watch events with the acknowledged writes. They do no I/O, and are
- * tested without an API server.
- */
-@NullMarked
-package io.quorlite.faults.kubernetes.judging;
-
-import org.jspecify.annotations.NullMarked;

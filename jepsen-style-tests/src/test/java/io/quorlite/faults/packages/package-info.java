@@ -1,5 +1,0 @@
-/** Tests of operating system packages, in a disposable copy of this host. */
-@NullMarked
-package io.quorlite.faults.packages;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.quorlite.agent.admin.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's status as the responding node sees it. Unknown values are null.
+ *
+ * @param role {@code voter}, {@code standby} or {@code spare}, or {@code joining} until the first role is assigned
+ * @param state {@code healthy}, {@code degraded}, {@code down} or {@code unknown}
+ * @param downMillis the time since the leader last heard from a member that is down
+ * @param lagEntries the number of committed entries that the member has not applied or, if it does not respond, not
+ *     received
+ * @param message a one-sentence description for operators
+ */
+public record MemberStatus(
+        String id,
+        String name,
+        String role,
+        boolean leader,
+        boolean learner,
+        String state,
+        @Nullable Long downMillis,
+        String peerAddress,
+        List<String> clientUrls,
+        @Nullable String adminAddress,
+        @Nullable String version,
+        @Nullable Long dbSizeBytes,
+        @Nullable Long dbSizeInUseBytes,
+        @Nullable Long appliedIndex,
+        @Nullable Long lagEntries,
+        @Nullable String certNotAfter,
+        @Nullable String failureDomain,
+        @Nullable Integer weight,
+        @Nullable Boolean draining,
+        @Nullable Boolean copying,
+        String message) {
+    /**
+     * Returns a copy of this status whose version, if it is unknown, is {@code told}: the binary version that the
+     * member last recorded in the cluster metadata.
+     */
+    MemberStatus orVersion(@Nullable String recordedVersion) {
+        return new MemberStatus(
+                id,
+                name,
+                role,
+                leader,
+                learner,
+                state,
+                downMillis,
+                peerAddress,
+                clientUrls,
+                adminAddress,
+                version == null ? recordedVersion : version,
+                dbSizeBytes,
+                dbSizeInUseBytes,
+                appliedIndex,
+                lagEntries,
+                certNotAfter,
+                failureDomain,
+                weight,
+                draining,
+                copying,
+                message);
+    }
+
+    public boolean isVoter() {
+        return role.equals("voter");
+    }
+
+    public boolean isHealthy() {
+        return state.equals("healthy");
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorlite.agent.admin.api;
+
+import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.datastore.IndexMemory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's own status; the response to {@code GET /v1/node}.
+ *
+ * @param part the Raft role: leader, follower, candidate, learner or stopped
+ * @param ready whether a linearizable read succeeded while this status was collected
+ * @param certNotAfter the expiry time of the node's certificate in RFC 3339, or null if it has none
+ * @param addresses the addresses that the node serves on
+ * @param progress the replication progress of the other members; empty except on the leader
+ * @param disk the node's disk space; null if the node runs a version that does not report it
+ * @param databases the node's SQL databases, or null if there are none
+ * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
+ * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
+ */
+public record NodeStatus(
+        String apiVersion,
+        String kind,
+        String clusterId,
+        String id,
+        String name,
+        String version,
+        long pid,
+        String part,
+        boolean ready,
+        @Nullable String leaderId,
+        long term,
+        long revision,
+        long compactRevision,
+        long commitIndex,
+        long appliedIndex,
+        long lastIndex,
+        long dbSizeBytes,
+        long dbSizeInUseBytes,
+        long quotaBytes,
+        List<String> alarms,
+        @Nullable String certNotAfter,
+        Addresses addresses,
+        List<Progress> progress,
+        @Nullable Disk disk,
+        @Nullable List<DatabaseStatus> databases,
+        @Nullable SqlQuotaUsage sqlRoom,
+        @Nullable IndexMemory indexMemory) {
+    public static final String KIND = "NodeStatus";
+
+    /** Creates a status without information on disk space, SQL databases or the key index. */
+    public NodeStatus(
+            String apiVersion,
+            String kind,
+            String clusterId,
+            String id,
+            String name,
+            String version,
+            long pid,
+            String part,
+            boolean ready,
+            @Nullable String leaderId,
+            long term,
+            long revision,
+            long compactRevision,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            long dbSizeBytes,
+            long dbSizeInUseBytes,
+            long quotaBytes,
+            List<String> alarms,
+            @Nullable String certNotAfter,
+            Addresses addresses,
+            List<Progress> progress) {
+        this(
+                apiVersion,
+                kind,
+                clusterId,
+                id,
+                name,
+                version,
+                pid,
+                part,
+                ready,
+                leaderId,
+                term,
+                revision,
+                compactRevision,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                dbSizeBytes,
+                dbSizeInUseBytes,
+                quotaBytes,
+                alarms,
+                certNotAfter,
+                addresses,
+                progress,
+                null,
+                null,
+                null,
+                null);
+    }
+
+    public List<DatabaseStatus> databasesOrNone() {
+        return databases == null ? List.of() : databases;
+    }
+
+    /**
+     * The free space on a node's disk.
+     *
+     * @param room the free-space level: {@code enough}, {@code scarce}, {@code full} or {@code none}
+     */
+    public record Disk(String room, long freeBytes, long totalBytes) {
+        public boolean isScarce() {
+            return room.equals("scarce");
+        }
+
+        public boolean isFull() {
+            return room.equals("full") || room.equals("none");
+        }
+    }
+
+    /**
+     * A node's addresses.
+     *
+     * @param admin null if the admin API has no TCP port
+     */
+    public record Addresses(
+            List<String> client, String peer, @Nullable String admin) {}
+
+    /**
+     * A member's replication progress as the leader sees it.
+     *
+     * @param silentMillis the time since the leader last heard from the member, or null if it has not in this term
+     */
+    public record Progress(
+            String id, long matchIndex, @Nullable Long silentMillis, boolean copying) {}
+
+    public boolean leads() {
+        return part.equals("leader");
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorlite.agent.admin.routes;
+
+import io.quorlite.agent.admin.api.CreateTokenRequest;
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.TokenReply;
+import io.quorlite.agent.admin.server.AdminCaller;
+import io.quorlite.agent.admin.server.AdminRequest;
+import io.quorlite.agent.admin.status.LocalNode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.join.Admissions;
+import io.quorlite.agent.join.JoinRequest;
+import io.quorlite.agent.join.JoinTokens;
+import io.quorlite.agent.join.TokenRecord;
+import io.quorlite.agent.token.JoinToken;
+import io.quorlite.agent.token.TokenId;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.roles.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
+final class JoinOperations {
+    private final LocalNode node;
+    private final Admissions admissions;
+
+    JoinOperations(LocalNode node, Admissions admissions) {
+        this.node = node;
+        this.admissions = admissions;
+    }
+
+    Object join(AdminRequest request) {
+        return admissions.admit(request.body(JoinRequest.class), request.origin());
+    }
+
+    Object createToken(AdminRequest request) {
+        CreateTokenRequest tokenRequest = request.body().isBlank()
+                ? new CreateTokenRequest(null, null, null, null, null)
+                : request.body(CreateTokenRequest.class);
+        Duration ttl =
+                tokenRequest.ttlSeconds() == null ? JoinTokens.TTL : Duration.ofSeconds(tokenRequest.ttlSeconds());
+        int uses = tokenRequest.uses() == null ? 1 : tokenRequest.uses();
+        JoinToken token = admissions
+                .tokens()
+                .create(
+                        new JoinTokens.CreateRequest(
+                                ttl,
+                                uses,
+                                role(tokenRequest.role()),
+                                tokenRequest.name(),
+                                Objects.requireNonNullElse(tokenRequest.description(), ""),
+                                createdBy(request.caller()),
+                                issuerId(request.caller())),
+                        endpoints());
+        return new TokenReply(
+                token.text(),
+                token.id().toString(),
+                token.endpoints().stream().map(PeerAddress::toString).toList(),
+                token.expires().toString(),
+                ttl.toSeconds(),
+                uses);
+    }
+
+    private String createdBy(AdminCaller caller) {
+        return caller.kind() == AdminCaller.Kind.LOCAL ? "operator on " + node.name() : caller.name();
+    }
+
+    private long issuerId(AdminCaller caller) {
+        return caller.kind() == AdminCaller.Kind.LOCAL
+                ? node.store().status().replication().memberId()
+                : caller.keptBy();
+    }
+
+    private static @Nullable Role role(@Nullable String word) {
+        if (word == null || word.equalsIgnoreCase("auto")) {
+            return null;
+        }
+        try {
+            return Role.valueOf(word.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new AgentException(ExitCode.USAGE, "the role must be auto, voter, standby or spare, not " + word);
+        }
+    }
+
+    /**
+     * Returns the admin API addresses to embed in a new join token. This node's address comes first, because the
+     * token's requester is known to reach it; the other members' addresses follow.
+     */
+    private List<PeerAddress> endpoints() {
+        List<PeerAddress> endpoints = new ArrayList<>();
+        String own = node.addresses().admin();
+        if (own != null) {
+            endpoints.add(PeerAddress.parse(own));
+        }
+        for (Member member : node.members().all()) {
+            node.records()
+                    .get(NodeRecord.recordName(member.id()))
+                    .map(NodeRecord::decode)
+                    .map(NodeRecord::admin)
+                    .ifPresent(address -> endpoints.add(PeerAddress.parse(address)));
+        }
+        return endpoints.stream().distinct().toList();
+    }
+
+    Object tokens() {
+        return Map.of(
+                "tokens",
+                admissions.tokens().all().stream()
+                        .map(JoinOperations::displayFields)
+                        .toList());
+    }
+
+    Object revokeToken(AdminRequest request) {
+        TokenId id;
+        try {
+            id = TokenId.parse(request.parameter("id"));
+        } catch (IllegalArgumentException e) {
+            throw new AgentException(
+                    ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
+        }
+        return displayFields(admissions.tokens().revoke(id));
+    }
+
+    /** Returns a token's fields for display, without the hash of its secret. */
+    private static Map<String, Object> displayFields(TokenRecord token) {
+        Instant now = Instant.now();
+        Map<String, Object> shown = new LinkedHashMap<>();
+        shown.put("id", token.id());
+        shown.put("role", token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT));
+        if (token.name() != null) {
+            shown.put("name", token.name());
+        }
+        shown.put("description", token.description());
+        shown.put("createdBy", token.createdBy());
+        shown.put("createdAt", Instant.ofEpochSecond(token.createdAt()).toString());
+        shown.put("expires", Instant.ofEpochSecond(token.notAfter()).toString());
+        shown.put("uses", token.uses().size());
+        shown.put("maxUses", token.maxUses());
+        shown.put("usedBy", token.uses().stream().map(TokenRecord.Use::name).toList());
+        shown.put(
+                "state",
+                token.isRevoked()
+                        ? "revoked"
+                        : token.isExpired(now) ? "expired" : token.isUsable(now) ? "valid" : "used");
+        return shown;
+    }
+}

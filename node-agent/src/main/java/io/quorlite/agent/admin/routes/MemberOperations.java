@@ -1,0 +1,310 @@
+package io.quorlite.agent.admin.routes;
+
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.StopCheck;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.server.AdminRequest;
+import io.quorlite.agent.admin.server.Routes;
+import io.quorlite.agent.admin.status.LocalNode;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.join.AttributeRecords;
+import io.quorlite.agent.join.PendingJoin;
+import io.quorlite.agent.join.PendingJoins;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreException;
+import io.quorlite.replication.Member;
+import io.quorlite.roles.QuorumGuard;
+import io.quorlite.roles.Role;
+import io.quorlite.roles.RoleMember;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admin operations on members, which run on the leader. An operation that would endanger the quorum is refused, and
+ * the error names a safe alternative. The methods block.
+ */
+final class MemberOperations {
+    /**
+     * How long a node that forwarded a member removal, and got no response, waits for the removal to appear in its own
+     * member list.
+     */
+    private static final Duration LOST_RESPONSE_WAIT = Duration.ofSeconds(5);
+
+    private final LocalNode node;
+    private final Datastore store;
+    private final AttributeRecords attributes;
+    private final PendingJoins joiningNodes;
+    private final VoterGuard guard;
+    private final LeaderRoute leader;
+
+    MemberOperations(LocalNode node, VoterGuard guard, LeaderRoute leader) {
+        this.guard = guard;
+        this.node = node;
+        this.store = node.store();
+        this.attributes = new AttributeRecords(node.records());
+        this.joiningNodes = new PendingJoins(node.records());
+        this.leader = leader;
+    }
+
+    /**
+     * A request to set a member's role.
+     *
+     * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the leader assign the role
+     *     automatically
+     */
+    record RoleRequest(String role) {}
+
+    record MoveLeaderRequest(@Nullable String to) {}
+
+    record WeightRequest(int weight) {}
+
+    // ---- removal
+
+    /**
+     * Wraps the handler that removes a member, so that it reports success if the response is lost but the member is
+     * gone. The node that a removal is forwarded to may be the one that is removed, and may stop before it responds.
+     */
+    Routes.Handler toleratingLostResponse(Routes.Handler removal) {
+        return request -> {
+            Optional<Member> target = find(request.parameter("id"));
+            try {
+                return removal.handle(request);
+            } catch (AgentException e) {
+                boolean gone = e.code().equals(AdminClient.NO_ANSWER)
+                        && target.isPresent()
+                        && ClusterWaits.waitUntil(
+                                () -> find(NodeRecord.hex(target.get().id())).isEmpty(), LOST_RESPONSE_WAIT);
+                if (!gone) {
+                    throw e;
+                }
+                return result(target.get(), "removed");
+            }
+        };
+    }
+
+    Object remove(AdminRequest request) throws Exception {
+        Optional<PendingJoin> joining = findPendingJoin(request.parameter("id"));
+        if (joining.isPresent()) {
+            return cancelJoin(joining.get());
+        }
+        Optional<Member> former = former(request.parameter("id"));
+        if (former.isPresent()) {
+            return result(former.get(), "removed"); // a retry, for example after a lost response
+        }
+        Member target = member(request.parameter("id"));
+        guard.require(QuorumGuard.Action.REMOVE, target, request.flag("force"));
+        if (target.id() == ownId()) {
+            return leader.transferAndForward(request);
+        }
+        joiningNodes.cancel(target.id());
+        try {
+            ClusterWaits.awaitResult(node.members().remove(target.id()), "removing " + target.name());
+        } catch (AgentException e) {
+            if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
+                // check the quorum again: if a voter has failed meanwhile, this check throws a clearer error
+                guard.require(QuorumGuard.Action.REMOVE, target, false);
+            }
+            throw e;
+        }
+        return result(target, "removed");
+    }
+
+    /** Finds, by name or ID, a node whose join request was accepted but that is not a member of the Raft group yet. */
+    private Optional<PendingJoin> findPendingJoin(String text) {
+        return find(text).isPresent() ? Optional.empty() : joiningNodes.find(text);
+    }
+
+    /**
+     * Cancels the join of a node that is not a member yet. Returns after the {@link PendingJoin} record is deleted and
+     * the join no longer counts against the join token's number of uses.
+     */
+    private Object cancelJoin(PendingJoin joining) throws Exception {
+        joiningNodes.cancel(joining.id());
+        ClusterWaits.await(
+                "the pending join of " + joining.name() + " to be cancelled",
+                () -> !joiningNodes.isJoining(joining.id()));
+        return result(joining.memberId(), joining.name(), "removed");
+    }
+
+    // ---- roles
+
+    Object role(AdminRequest request) throws Exception {
+        Member target = member(request.parameter("id"));
+        String word = request.body(RoleRequest.class).role().toUpperCase(Locale.ROOT);
+        Role requestedRole = word.equals("AUTO") ? null : parse(word);
+        if (requestedRole == Role.STANDBY || requestedRole == Role.SPARE) {
+            guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
+        }
+        attributes.change(target.id(), known -> known.wishing(requestedRole));
+        if (requestedRole == null) {
+            return result(target, "auto");
+        }
+        boolean reached = ClusterWaits.waitUntil(() -> roleOf(target.id()) == requestedRole || !leads());
+        return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
+    }
+
+    private static Role parse(String word) {
+        try {
+            return Role.valueOf(word);
+        } catch (IllegalArgumentException e) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
+        }
+    }
+
+    Object drain(AdminRequest request) throws Exception {
+        Member target = member(request.parameter("id"));
+        guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
+        draining(target, true);
+        boolean done =
+                ClusterWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
+        return result(target, done ? "drained" : "draining");
+    }
+
+    Object undrain(AdminRequest request) throws Exception {
+        Member target = member(request.parameter("id"));
+        draining(target, false);
+        return result(target, "undrained");
+    }
+
+    private void draining(Member target, boolean draining) throws Exception {
+        attributes.change(target.id(), known -> known.draining(draining));
+    }
+
+    Object weight(AdminRequest request) throws Exception {
+        Member target = member(request.parameter("id"));
+        int weight = request.body(WeightRequest.class).weight();
+        attributes.change(target.id(), known -> known.weighing(weight));
+        return result(target, "weight " + weight);
+    }
+
+    /**
+     * Checks whether the cluster stays available if the member stops temporarily. The check is advisory, because a stop
+     * cannot be prevented.
+     */
+    Object checkStop(AdminRequest request) throws Exception {
+        Member target = member(request.parameter("id"));
+        try {
+            guard.require(QuorumGuard.Action.STOP, target, false);
+            return new StopCheck("");
+        } catch (AgentException e) {
+            return new StopCheck(e.text().replace("Refused: ", "").replaceFirst(" To override: .*", ""));
+        }
+    }
+
+    // ---- leadership
+
+    Object moveLeader(AdminRequest request) throws Exception {
+        String to = request.body().isBlank()
+                ? null
+                : request.body(MoveLeaderRequest.class).to();
+        Member target = to == null ? null : member(to);
+        if (target != null && target.learner()) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "NO_VOTE",
+                    "Refused: " + target.name() + " is not a voter and cannot become the leader.",
+                    "Promote it first: node-agent promote " + target.name());
+        }
+        if (target != null && target.id() == ownId()) {
+            return moved(target.name(), target.name());
+        }
+        if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "NO_VOTER",
+                    "Refused: the cluster has no other voter to transfer leadership to.",
+                    "");
+        }
+        long leaderId =
+                leader.transferLeadership(target == null ? 0 : target.id()).leaderId();
+        return moved(node.name(), name(leaderId));
+    }
+
+    private static Map<String, Object> moved(String from, String to) {
+        Map<String, Object> moved = new LinkedHashMap<>();
+        moved.put("from", from);
+        moved.put("leader", to);
+        return moved;
+    }
+
+    // ---- helpers
+
+    /** Finds a current member by name or ID. */
+    private Optional<Member> find(String text) {
+        return named(store.members(), text);
+    }
+
+    static Optional<Member> named(List<Member> members, String text) {
+        return members.stream()
+                .filter(member -> member.name().equals(text)
+                        || NodeRecord.hex(member.id()).equals(text.toLowerCase(Locale.ROOT)))
+                .findFirst();
+    }
+
+    /** Finds a removed member by name or ID, unless a current member matches too. */
+    private Optional<Member> former(String text) {
+        return find(text).isPresent() ? Optional.empty() : named(node.members().former(), text);
+    }
+
+    private Member member(String text) {
+        return find(text)
+                .orElseThrow(() -> new AgentException(
+                        ExitCode.USAGE,
+                        "NOT_FOUND",
+                        "There is no member '" + text + "'. Members: "
+                                + String.join(
+                                        ", ",
+                                        store.members().stream()
+                                                .map(Member::name)
+                                                .toList()),
+                        ""));
+    }
+
+    private String name(long id) {
+        return store.members().stream()
+                .filter(member -> member.id() == id)
+                .map(Member::name)
+                .findFirst()
+                .orElseGet(() -> NodeRecord.hex(id));
+    }
+
+    private long ownId() {
+        return store.status().replication().memberId();
+    }
+
+    private boolean leads() {
+        return store.status().replication().isLeader();
+    }
+
+    private boolean isLeader(long id) {
+        return store.status().replication().leaderId() == id;
+    }
+
+    private @Nullable Role roleOf(long id) {
+        return store.roles().stream()
+                .filter(member -> member.id() == id)
+                .map(RoleMember::role)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Map<String, Object> result(Member target, String state) {
+        return result(NodeRecord.hex(target.id()), target.name(), state);
+    }
+
+    private static Map<String, Object> result(String id, String name, String state) {
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("id", id);
+        result.put("name", name);
+        result.put("state", state);
+        return result;
+    }
+}

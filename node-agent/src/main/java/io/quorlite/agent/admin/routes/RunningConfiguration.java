@@ -1,0 +1,78 @@
+package io.quorlite.agent.admin.routes;
+
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.Setting;
+import io.quorlite.agent.error.AgentException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The settings in effect in a running node, which can be reloaded without a restart. Thread-safe. */
+public final class RunningConfiguration {
+    private final Supplier<Configuration> reloader;
+    private final Map<Key, Consumer<Configuration>> reloadable;
+    private final EnumMap<Key, Setting> effective = new EnumMap<>(Key.class);
+
+    /**
+     * Creates the running configuration from the configuration that the node started with.
+     *
+     * @param reloader rereads the configuration as at startup, and throws if it is invalid
+     * @param reloadable the settings that can change without a restart, each with the action that applies it
+     */
+    public RunningConfiguration(
+            Configuration started, Supplier<Configuration> reloader, Map<Key, Consumer<Configuration>> reloadable) {
+        this.reloader = reloader;
+        this.reloadable = new EnumMap<>(reloadable);
+        for (Key key : Key.values()) {
+            effective.put(key, started.get(key));
+        }
+    }
+
+    /** A setting whose configured value differed from the running node's at the time of the reload. */
+    public record Change(String key, String value, String origin, State state) {}
+
+    /** Whether a reload applied a changed setting, or the setting takes effect only after a restart. */
+    public enum State {
+        APPLIED,
+        NEEDS_RESTART
+    }
+
+    /** Returns the settings in effect. */
+    public synchronized Map<Key, Setting> settings() {
+        return new EnumMap<>(effective);
+    }
+
+    /**
+     * Rereads the configuration and applies the reloadable settings. Other changed settings are reported on every
+     * reload until the node restarts.
+     *
+     * @throws AgentException if a setting is invalid; settings that were applied before it stay in effect
+     */
+    public synchronized List<Change> reload() {
+        Configuration next = reloader.get();
+        List<Change> changes = new ArrayList<>();
+        for (Key key : Key.values()) {
+            Setting setting = next.get(key);
+            Setting before = Optional.ofNullable(effective.get(key)).orElse(setting);
+            if (!setting.text().equals(before.text())) {
+                changes.add(new Change(key.path(), setting.text(), setting.origin(), changed(key, setting, next)));
+            }
+        }
+        return changes;
+    }
+
+    private State changed(Key key, Setting setting, Configuration next) {
+        Consumer<Configuration> apply = reloadable.get(key);
+        if (apply == null) {
+            return State.NEEDS_RESTART;
+        }
+        apply.accept(next);
+        effective.put(key, setting);
+        return State.APPLIED;
+    }
+}

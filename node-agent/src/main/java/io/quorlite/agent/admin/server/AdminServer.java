@@ -1,0 +1,185 @@
+package io.quorlite.agent.admin.server;
+
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.flow.FlowControlHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.server.internal.flow.AcceptLimit;
+import io.quorlite.tls.TlsIdentity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the admin API on a Unix socket, protected by file permissions, and on a TCP port with TLS. Each listener has
+ * its own I/O thread, so that load on the TCP port cannot block the socket. Thread-safe.
+ */
+public final class AdminServer implements AutoCloseable {
+    /**
+     * The header that a member sets when it forwards a request to the leader. Such a request is not forwarded again.
+     */
+    public static final String FORWARDED_FOR = "X-Forwarded-For-Member";
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final int BODY_BYTES_MAX = 64 << 10;
+    /**
+     * The maximum length of the HTTP request line. It is large because the URL may contain the start key of a range.
+     */
+    private static final int LINE_BYTES_MAX = BODY_BYTES_MAX;
+
+    private static final int HEADER_BYTES_MAX = 8 << 10;
+    private static final int CHUNK_BYTES_MAX = 8 << 10;
+    /**
+     * The connection limit of each listener; further connections wait. The file descriptors for these connections are
+     * among those that the etcd server's connection limit leaves free for the datastore.
+     */
+    private static final int CONNECTIONS_MAX = 64;
+    /** The maximum number of TCP connections from callers that have not authenticated with a certificate. */
+    private static final int UNAUTHENTICATED_MAX = CONNECTIONS_MAX / 2;
+
+    private final Routes routes;
+    private final RequestTimeoutHandler.Limits timeouts;
+    private final HandlerThreads threads = new HandlerThreads();
+    private final AdminRejectionLog rejections = new AdminRejectionLog(line -> LOG.info("{}", line));
+    private final List<EventLoopGroup> loops = new ArrayList<>();
+    private final List<Channel> listening = new ArrayList<>();
+
+    public AdminServer(Routes routes) {
+        this(routes, RequestTimeoutHandler.Limits.DEFAULT);
+    }
+
+    AdminServer(Routes routes, RequestTimeoutHandler.Limits timeouts) {
+        this.routes = routes;
+        this.timeouts = timeouts;
+    }
+
+    /**
+     * Listens on a Unix socket that the owner and group can access. If epoll is unavailable, logs a warning instead.
+     */
+    public void listen(Path socket) throws IOException {
+        if (!Epoll.isAvailable()) {
+            LOG.warn("the admin socket is disabled: Unix sockets require Linux epoll, which is not available"
+                    + " on this host");
+            return;
+        }
+        Files.deleteIfExists(socket); // left by an earlier process: this one holds the data directory lock
+        bind(EpollServerDomainSocketChannel.class, new DomainSocketAddress(socket.toFile()), null, channel -> {});
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw----"));
+    }
+
+    /**
+     * Listens on a TCP port with TLS. Callers authenticate by certificate. The server certificate is read from
+     * {@code identity} for each connection, so a renewed certificate takes effect without a restart.
+     */
+    public void listen(PeerAddress address, TlsIdentity identity, CallerCheck check) throws IOException {
+        Class<? extends ServerChannel> type =
+                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
+        bind(type, new InetSocketAddress(address.host(), address.port()), unauthenticated, channel -> {
+            SSLEngine engine = identity.acceptingEngine();
+            engine.setWantClientAuth(true); // optional: a joining node has no certificate yet
+            engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+            channel.pipeline().addLast(new SslHandler(engine));
+            channel.attr(RequestHandler.CALLER_CHECK).set(check);
+        });
+    }
+
+    /** Returns a TLS context that presents the certificate of {@code identity} and trusts its CAs. */
+    public static SSLContext context(TlsIdentity identity) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {identity.keyManager()}, new TrustManager[] {identity.trustManager()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot create a TLS context with this JDK", e);
+        }
+    }
+
+    private interface Preparation {
+        void prepare(Channel channel);
+    }
+
+    @SuppressWarnings("deprecation") // the replacements for these classes changed twice in Netty 4.x
+    private EventLoopGroup loop() {
+        DefaultThreadFactory factory = new DefaultThreadFactory("admin-io", true);
+        EventLoopGroup loop =
+                Epoll.isAvailable() ? new EpollEventLoopGroup(1, factory) : new NioEventLoopGroup(1, factory);
+        loops.add(loop);
+        return loop;
+    }
+
+    private void bind(
+            Class<? extends ServerChannel> type,
+            SocketAddress address,
+            @Nullable UnauthenticatedConnections unauthenticated,
+            Preparation preparation)
+            throws IOException {
+        EventLoopGroup loop = loop();
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(loop)
+                .channel(type)
+                .handler(new AcceptLimit("admin API clients", CONNECTIONS_MAX))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        preparation.prepare(channel);
+                        channel.pipeline()
+                                .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
+                                .addLast(new UploadHandler(routes, threads))
+                                .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
+                                .addLast(new FlowControlHandler()) // one request at a time, even if pipelined
+                                .addLast(new RequestTimeoutHandler(timeouts, unauthenticated))
+                                .addLast(new ChunkedWriteHandler()) // streams files with flow control
+                                .addLast(new RequestHandler(routes, threads, rejections));
+                    }
+                });
+        try {
+            listening.add(bootstrap.bind(address).syncUninterruptibly().channel());
+            if (unauthenticated != null) {
+                var unused = loop.scheduleAtFixedRate(rejections::endMinute, 1, 1, TimeUnit.MINUTES);
+            }
+        } catch (Exception e) { // Netty rethrows checked exceptions undeclared
+            throw new IOException("cannot listen on " + address + " for the admin API: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (Channel channel : listening) {
+            channel.close().syncUninterruptibly();
+        }
+        threads.close();
+        for (EventLoopGroup loop : loops) {
+            var unused = loop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+        }
+    }
+}

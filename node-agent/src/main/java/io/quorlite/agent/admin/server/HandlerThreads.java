@@ -1,0 +1,55 @@
+package io.quorlite.agent.admin.server;
+
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorlite.agent.admin.server.AdminCaller.Access;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The thread pools for admin requests. Unauthenticated routes have a separate pool, so that they cannot delay
+ * operators, especially during quorum loss, when responses are slow. Requests are rejected if a pool and its queue are
+ * full. Thread-safe.
+ */
+public final class HandlerThreads implements AutoCloseable {
+    private static final int OPERATOR_THREADS = 8;
+    private static final int OPERATORS_WAITING_MAX = 64;
+    private static final int UNAUTHENTICATED_THREADS = 4;
+    private static final int UNAUTHENTICATED_WAITING_MAX = 16;
+
+    private final ThreadPoolExecutor operators = pool("admin", OPERATOR_THREADS, OPERATORS_WAITING_MAX);
+    private final ThreadPoolExecutor unauthenticated =
+            pool("admin-anyone", UNAUTHENTICATED_THREADS, UNAUTHENTICATED_WAITING_MAX);
+
+    private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                30,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(waitingMax),
+                new DefaultThreadFactory(name, true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    Executor of(Access access) {
+        return access == Access.ANYONE ? unauthenticated : operators;
+    }
+
+    @Override
+    public void close() {
+        List<ThreadPoolExecutor> pools = List.of(operators, unauthenticated);
+        pools.forEach(ThreadPoolExecutor::shutdown);
+        try {
+            for (ThreadPoolExecutor pool : pools) {
+                pool.awaitTermination(1, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        pools.forEach(ThreadPoolExecutor::shutdownNow);
+    }
+}

@@ -1,0 +1,194 @@
+package io.quorlite.agent.admin.server;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.TooLongFrameException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.ErrorReply;
+import io.quorlite.agent.http.Json;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the requests of one connection sequentially. Reading pauses while a request is in progress. */
+final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+    /**
+     * The channel attribute that holds the {@link CallerCheck}, which identifies a caller from its client certificate.
+     * Set only on TLS connections.
+     */
+    static final AttributeKey<CallerCheck> CALLER_CHECK = AttributeKey.valueOf("admin-caller-check");
+
+    private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
+
+    private final Routes routes;
+    private final HandlerThreads threads;
+    private final AdminRejectionLog rejections;
+
+    RequestHandler(Routes routes, HandlerThreads threads, AdminRejectionLog rejections) {
+        this.routes = routes;
+        this.threads = threads;
+        this.rejections = rejections;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest http) {
+        boolean keepAlive = HttpUtil.isKeepAlive(http);
+        if (!http.decoderResult().isSuccess()) {
+            boolean tooLong = http.decoderResult().cause() instanceof TooLongFrameException;
+            respond(
+                    ctx,
+                    tooLong
+                            ? error(
+                                    ExitCode.USAGE,
+                                    "TOO_LONG",
+                                    "the request line or headers are too long; a key in the URL may be the cause")
+                            : error(ExitCode.USAGE, "MALFORMED", "not an HTTP request"),
+                    false);
+            return;
+        }
+        QueryStringDecoder uri = new QueryStringDecoder(http.uri());
+        Routes.Match match = routes.find(http.method().name(), uri.path());
+        if (match == null) {
+            respond(ctx, unknown(uri.path()), keepAlive);
+            return;
+        }
+        AdminRequest request = request(ctx.channel(), http, uri, match);
+        if (CrossSiteRequests.isCrossSiteWrite(request.method(), http.headers())) {
+            respond(ctx, forbidden(request, "cross-site requests from a browser may not make changes", ""), false);
+            return;
+        }
+        if (!request.caller().isAllowed(match.route().access())) {
+            String certificateProblem = request.caller().problem();
+            String problem = certificateProblem.isEmpty() ? "no client certificate was presented" : certificateProblem;
+            respond(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
+            return;
+        }
+        ctx.channel().config().setAutoRead(false);
+        try {
+            var unused = match.route()
+                    .answer()
+                    .dispatch(request, threads)
+                    .exceptionally(failure -> failed(request, failure))
+                    .thenAccept(reply -> ctx.executor().execute(() -> respond(ctx, reply, keepAlive)));
+        } catch (RejectedExecutionException e) {
+            respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
+        }
+    }
+
+    private static AdminRequest request(
+            Channel channel, FullHttpRequest http, QueryStringDecoder uri, Routes.Match match) {
+        String forwardedFor = http.headers().get(AdminServer.FORWARDED_FOR, "");
+        AdminCaller caller = caller(channel);
+        return new AdminRequest(
+                http.method().name(),
+                http.uri(),
+                match.parameters(),
+                uri.parameters(),
+                http.content().toString(StandardCharsets.UTF_8),
+                caller,
+                forwardedFor);
+    }
+
+    /**
+     * Identifies the connection's caller. Runs for every request, because the certificate may have been revoked since
+     * the previous one.
+     */
+    static AdminCaller caller(Channel channel) {
+        CallerCheck check = channel.attr(CALLER_CHECK).get();
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (check == null || tls == null) {
+            return AdminCaller.LOCAL;
+        }
+        String address = channel.remoteAddress() instanceof InetSocketAddress from
+                ? from.getAddress().getHostAddress()
+                : "";
+        try {
+            X509Certificate leaf = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+            return check.caller(leaf, address);
+        } catch (SSLPeerUnverifiedException e) {
+            return new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address);
+        }
+    }
+
+    private static AdminReply failed(AdminRequest request, Throwable failure) {
+        AgentException error = ErrorTranslator.toAgentException(failure);
+        if (error.exitCode() == ExitCode.INTERNAL_ERROR) {
+            LOG.warn("{} {} failed", request.method(), request.target(), failure);
+        }
+        return AdminReply.error(ErrorReply.of(error));
+    }
+
+    private AdminReply unknown(String path) {
+        String allowed = routes.allowed(path);
+        return allowed.isEmpty()
+                ? error(ExitCode.USAGE, "NOT_FOUND", "there is no " + path)
+                : AdminReply.json(
+                        405,
+                        Json.write(new ErrorReply(
+                                "Error",
+                                "METHOD",
+                                ExitCode.USAGE.number(),
+                                "method not allowed: " + path + " supports " + allowed,
+                                null)));
+    }
+
+    private AdminReply forbidden(AdminRequest request, String problem, String advice) {
+        rejections.rejected(
+                request.method() + " " + request.target(), request.caller().address(), problem);
+        return error(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
+    }
+
+    private static AdminReply error(ExitCode exitCode, String code, String message) {
+        return AdminReply.error(ErrorReply.of(new AgentException(exitCode, code, message, "")));
+    }
+
+    static void respond(ChannelHandlerContext ctx, AdminReply reply, boolean keepAlive) {
+        if (reply.file() != null) {
+            FileReply.send(ctx, reply.status(), reply.contentType(), reply.file());
+            return;
+        }
+        ByteBuf body = reply.bytes() == null
+                ? Unpooled.copiedBuffer(reply.body(), StandardCharsets.UTF_8)
+                : Unpooled.wrappedBuffer(reply.bytes().unsafeArray());
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), body);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, reply.contentType());
+        response.headers().set("X-Content-Type-Options", "nosniff");
+        response.headers().set("Cache-Control", "no-store");
+        response.headers().set("Content-Security-Policy", StatusPage.SECURITY_POLICY);
+        response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+        HttpUtil.setKeepAlive(response, keepAlive);
+        var written = ctx.writeAndFlush(response);
+        if (keepAlive) {
+            ctx.channel().config().setAutoRead(true);
+        } else {
+            var unused = written.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.debug("closing an admin API connection after an error", cause);
+        var unused = ctx.close();
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorlite.agent.admin.status;
+
+import io.quorlite.agent.admin.api.ClusterStatus.Warning;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.config.Sizes;
+import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.memory.HeapLimits;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Builds the status warnings about members whose in-memory key index is close to its share of the Java heap. Does no
+ * I/O.
+ */
+final class HeapWarnings {
+    /**
+     * The alarm text in the status of a member that rejects writes because its in-memory key index has reached its
+     * share of the Java heap.
+     */
+    static final String ALARM = "NOSPACE heap";
+
+    private HeapWarnings() {}
+
+    /**
+     * Returns {@code warnings}, plus a warning for each member whose in-memory key index is close to its share of the
+     * Java heap.
+     */
+    static List<Warning> withWarnings(List<Warning> warnings, Collection<NodeStatus> members) {
+        List<Warning> all = new ArrayList<>(warnings);
+        for (NodeStatus member :
+                members.stream().sorted(Comparator.comparing(NodeStatus::name)).toList()) {
+            IndexMemory index = member.indexMemory();
+            if (index != null && index.isNearLimit()) {
+                all.add(new Warning(
+                        "W-HEAP",
+                        "the key index of " + member.name() + " uses " + Sizes.format(index.usedBytes())
+                                + " of its heap limit of " + Sizes.format(index.limitBytes())
+                                + ". At the limit only deletions and compactions are accepted. Delete keys and compact, or"
+                                + " restart the nodes one by one with NODE_AGENT_HEAP="
+                                + HeapLimits.heapFor(index.usedBytes()) + " or more"));
+            }
+        }
+        return all;
+    }
+}

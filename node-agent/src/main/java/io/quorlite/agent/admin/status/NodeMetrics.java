@@ -1,0 +1,226 @@
+package io.quorlite.agent.admin.status;
+
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.agent.tracing.Traces;
+import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.datastore.Databases;
+import io.quorlite.datastore.DatastoreCounts;
+import io.quorlite.datastore.IndexMemory;
+import io.quorlite.disk.DiskStatus;
+import io.quorlite.etcd.EtcdServer;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.ReplicationCounts;
+import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.server.ClientLimits;
+import io.quorlite.server.internal.metrics.MetricsText;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** Renders the {@code quorlite_*} metrics, which have no equivalent in etcd. */
+public final class NodeMetrics {
+    private NodeMetrics() {}
+
+    public static String text(LocalNode node, EtcdServer clients) {
+        MetricsText text = new MetricsText();
+        text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.")
+                .add(1, "version", node.version());
+        raftRole(text, node);
+        certificates(text, node);
+        disk(text, node);
+        IndexMemory index = node.store().indexMemory();
+        text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")
+                .add(index.usedBytes());
+        text.gauge("quorlite_key_index_limit_bytes", "Key index size at which puts are rejected, in bytes.")
+                .add(index.limitBytes());
+        text.gauge("quorlite_data_damaged", "Whether this node has corrupt data that is not repaired yet.")
+                .add(node.store().counts().isDamaged());
+        text.counter(
+                        "quorlite_rebuilds_total",
+                        "Number of times this node's corrupt data was replaced by a snapshot from another node.")
+                .add(node.store().counts().rebuilds());
+        databases(text, node.store().databases().status(), node.store().counts().sqlRebuilds());
+        sqlQuota(text, node.store().databases());
+        backups(text, BackupStatus.of(node.records(), Instant.now()));
+        log(text, node);
+        clients(text, clients);
+        return text.toString();
+    }
+
+    private static void raftRole(MetricsText text, LocalNode node) {
+        ReplicationStatus group = node.store().status().replication();
+        MetricsText.Metric role =
+                text.gauge("quorlite_role", "Raft role of this node: 1 for the current role, 0 for the others.");
+        for (ReplicationStatus.Role one : ReplicationStatus.Role.values()) {
+            role.add(one == group.role(), "role", labelValue(one));
+        }
+        List<Member> members = node.members().all();
+        text.gauge("quorlite_votes", "Whether this node is a voter.")
+                .add(members.stream().anyMatch(member -> member.id() == group.memberId() && !member.learner()));
+        text.gauge("quorlite_voters", "Number of voters in the cluster.")
+                .add(members.stream().filter(member -> !member.learner()).count());
+        text.gauge("quorlite_term", "Current Raft term.").add(group.term());
+    }
+
+    private static void certificates(MetricsText text, LocalNode node) {
+        MetricsText.Metric ends = text.gauge(
+                "quorlite_certificate_not_after_timestamp_seconds",
+                "Expiry time of the node or CA certificate, in Unix seconds.");
+        Instant own = node.certificateEnd().get();
+        if (own != null) {
+            ends.addSeconds(nanos(own), "certificate", "node");
+        }
+        new CaRecords(node.records())
+                .trusted().stream()
+                        .findFirst()
+                        .ifPresent(signing ->
+                                ends.addSeconds(nanos(signing.getNotAfter().toInstant()), "certificate", "authority"));
+    }
+
+    private static void disk(MetricsText text, LocalNode node) {
+        DiskStatus disk = node.store().disk();
+        text.gauge("quorlite_disk_free_bytes", "Free space on the data directory's disk, in bytes.")
+                .add(disk.freeBytes());
+        text.gauge("quorlite_disk_size_bytes", "Total size of the data directory's disk, in bytes.")
+                .add(disk.totalBytes());
+        text.gauge(
+                        "quorlite_disk_reserve_bytes",
+                        "Disk space that the node reserves for use when the disk is full, in bytes.")
+                .add(node.store().counts().diskReserveBytes());
+        MetricsText.Metric spaceLevel = text.gauge(
+                "quorlite_disk_room",
+                "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at"
+                        + " levels full and none.");
+        for (DiskStatus.Room one : DiskStatus.Room.values()) {
+            spaceLevel.add(one == disk.room(), "room", labelValue(one));
+        }
+    }
+
+    /** Adds the metrics of the SQL databases, if there are any. */
+    private static void databases(MetricsText text, List<DatabaseStatus> databases, long rebuilds) {
+        if (databases.isEmpty()) {
+            return;
+        }
+        text.counter(
+                        "quorlite_sql_rebuilds_total",
+                        "Number of times an SQL database was replaced by a snapshot from another node.")
+                .add(rebuilds);
+        MetricsText.Metric size =
+                text.gauge("quorlite_sql_database_size_bytes", "Size of the SQL database on this node, in bytes.");
+        databases.forEach(one -> size.add(one.bytes(), "database", one.name()));
+        MetricsText.Metric lag = text.gauge(
+                "quorlite_sql_database_lag_entries",
+                "Number of Raft log entries not yet applied to the SQL database on this node.");
+        databases.forEach(one -> lag.add(one.lagEntries(), "database", one.name()));
+        MetricsText.Metric needsSnapshot = text.gauge(
+                "quorlite_sql_database_needs_copy",
+                "Whether the SQL database is unavailable on this node until a snapshot from another node"
+                        + " is installed.");
+        databases.forEach(one -> needsSnapshot.add(one.needsCopy(), "database", one.name()));
+        MetricsText.Metric needsSpace = text.gauge(
+                "quorlite_sql_database_needs_room",
+                "Whether this node has suspended the SQL database because of a full disk or an error.");
+        databases.forEach(one -> needsSpace.add(one.lacksRoom(), "database", one.name()));
+    }
+
+    /** Adds the SQL quota metrics, if a quota is set. */
+    private static void sqlQuota(MetricsText text, Databases databases) {
+        if (databases.quotaBytes() > 0) {
+            text.gauge(
+                            "quorlite_sql_files_bytes",
+                            "Total size of all SQL database files that counts against the SQL quota, in bytes.")
+                    .add(databases.fileBytes());
+            text.gauge(
+                            "quorlite_sql_quota_bytes",
+                            "Quota for all SQL databases, in bytes. At the quota, only writes that free space are accepted.")
+                    .add(databases.quotaBytes());
+        }
+    }
+
+    /** Adds the backup metrics. They are the same on all members, so any member can be scraped. */
+    private static void backups(MetricsText text, BackupStatus backup) {
+        if (backup.lastSuccess() != null && backup.sizeBytes() != null) {
+            text.gauge(
+                            "quorlite_backup_last_success_timestamp_seconds",
+                            "Time of the latest successful automatic backup, in Unix seconds.")
+                    .add(Instant.parse(backup.lastSuccess()).getEpochSecond());
+            text.gauge("quorlite_backup_last_size_bytes", "Size of the latest successful automatic backup, in bytes.")
+                    .add(backup.sizeBytes());
+        }
+        if (backup.everySeconds() != null) {
+            text.gauge("quorlite_backup_interval_seconds", "Interval between automatic backups, in seconds.")
+                    .add(backup.everySeconds());
+        }
+        text.gauge("quorlite_backup_failing", "Whether the latest automatic backup attempt failed.")
+                .add(backup.failure() != null);
+    }
+
+    private static void log(MetricsText text, LocalNode node) {
+        DatastoreCounts counts = node.store().counts();
+        ReplicationCounts log = counts.replication();
+        text.gauge("quorlite_log_entries", "Number of entries in the Raft log.").add(log.entries());
+        text.gauge("quorlite_log_held", "Whether Raft log compaction is postponed so that a lagging node can catch up.")
+                .add(log.isHeld());
+        List<MemberProgress> progress = node.members().progress();
+        if (progress.isEmpty()) {
+            return; // only the leader tracks the other members' replication progress
+        }
+        text.gauge(
+                        "quorlite_copies_sending",
+                        "Number of nodes that are being sent a snapshot. Reported by the leader only.")
+                .add(progress.stream().filter(MemberProgress::copying).count());
+        long last = node.store().status().replication().lastIndex();
+        MetricsText.Metric lag = text.gauge(
+                "quorlite_member_lag_entries",
+                "Number of Raft log entries by which a node lags behind the leader. Reported by the leader only.");
+        for (MemberProgress one : progress) {
+            lag.add(Math.max(0, last - one.matchIndex()), "member", name(node, one.memberId()));
+        }
+    }
+
+    private static void clients(MetricsText text, EtcdServer clients) {
+        text.gauge("quorlite_client_connections", "Number of open TCP connections to the etcd client port.")
+                .add(clients.connections());
+        text.gauge(
+                        "quorlite_unread_answer_bytes",
+                        "Size of buffered responses that clients have not read yet, in bytes.")
+                .add(clients.unreadBytes());
+        text.gauge("quorlite_unread_event_bytes", "Size of watch events queued for clients, in bytes.")
+                .add(clients.queuedWatchBytes());
+        if (clients.calls().listener() instanceof Traces traces) {
+            text.counter(
+                            "quorlite_trace_spans_total",
+                            "Number of trace spans, by outcome: sent to the collector or dropped.")
+                    .add(traces.sent(), "outcome", "sent")
+                    .add(traces.dropped(), "outcome", "dropped");
+        }
+        ClientLimits limits = clients.clientLimits();
+        text.gauge(
+                        "quorlite_client_limit_bytes",
+                        "Limit on buffered responses (answers) and on queued watch events (events) over all"
+                                + " clients, in bytes.")
+                .add(limits.answerBytesMax(), "of", "answers")
+                .add(limits.watchBytesMax(), "of", "events");
+    }
+
+    /** Returns a member's name, or its ID in hexadecimal if it has no name. CLI commands accept either form. */
+    private static String name(LocalNode node, long memberId) {
+        return node.members().all().stream()
+                .filter(member -> member.id() == memberId && !member.name().isEmpty())
+                .map(Member::name)
+                .findFirst()
+                .orElseGet(() -> NodeRecord.hex(memberId));
+    }
+
+    private static String labelValue(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static long nanos(Instant time) {
+        return TimeUnit.SECONDS.toNanos(time.getEpochSecond());
+    }
+}

@@ -1,0 +1,261 @@
+package io.quorlite.agent.admin.status;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.SqlQuotaUsage;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.join.AttributeRecords;
+import io.quorlite.agent.pki.CaRecords;
+import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.datastore.Databases;
+import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.disk.DiskStatus;
+import io.quorlite.members.Alarm;
+import io.quorlite.members.Alarms;
+import io.quorlite.members.ClusterVersion;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.replication.ReplicationStatus;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the status of this node and, by querying their admin APIs in parallel, of the other members. Thread-safe.
+ */
+public final class StatusSource implements AutoCloseable {
+    private static final Duration MEMBER_TIMEOUT = Duration.ofMillis(1_500);
+    /**
+     * The overall timeout for querying one member's status. Socket timeouts are not enough, because a DNS lookup can
+     * hang and cannot be interrupted.
+     */
+    private static final Duration OVERALL_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final long READ_MILLIS = 500;
+    private static final int THREADS = 8;
+
+    private final LocalNode node;
+    private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, task -> {
+        Thread thread = new Thread(task, "status");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    public StatusSource(LocalNode node) {
+        this.node = node;
+    }
+
+    /** Returns this node's own status. Blocks for at most 500 ms. */
+    public NodeStatus local() {
+        DatastoreStatus status = node.store().status();
+        ReplicationStatus replication = status.replication();
+        Instant certificateEnd = node.certificateEnd().get();
+        return new NodeStatus(
+                Configuration.API_VERSION,
+                NodeStatus.KIND,
+                NodeRecord.hex(status.clusterId()),
+                NodeRecord.hex(replication.memberId()),
+                node.name(),
+                node.version(),
+                ProcessHandle.current().pid(),
+                replication.role().name().toLowerCase(Locale.ROOT),
+                isReady(),
+                replication.leaderId() == 0 ? null : NodeRecord.hex(replication.leaderId()),
+                replication.term(),
+                status.revision(),
+                status.compactRevision(),
+                replication.commitIndex(),
+                status.appliedIndex(),
+                replication.lastIndex(),
+                status.databaseBytes(),
+                status.databaseBytesInUse(),
+                node.store().quotaBytes(),
+                status.alarms(),
+                certificateEnd == null ? null : certificateEnd.toString(),
+                node.addresses(),
+                progress(),
+                disk(),
+                databases(),
+                sqlQuotaUsage(),
+                node.store().indexMemory());
+    }
+
+    /**
+     * Returns the statuses of the SQL databases, or null if there are none, so that the field is omitted from the JSON
+     * response.
+     */
+    private @Nullable List<DatabaseStatus> databases() {
+        List<DatabaseStatus> databases = node.store().databases().status();
+        return databases.isEmpty() ? null : databases;
+    }
+
+    private @Nullable SqlQuotaUsage sqlQuotaUsage() {
+        Databases databases = node.store().databases();
+        return databases.quotaBytes() == 0 ? null : new SqlQuotaUsage(databases.fileBytes(), databases.quotaBytes());
+    }
+
+    private NodeStatus.Disk disk() {
+        DiskStatus disk = node.store().disk();
+        return new NodeStatus.Disk(disk.room().name().toLowerCase(Locale.ROOT), disk.freeBytes(), disk.totalBytes());
+    }
+
+    private boolean isReady() {
+        try {
+            node.store().checkLinearizable().get(READ_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private List<NodeStatus.Progress> progress() {
+        List<NodeStatus.Progress> all = new ArrayList<>();
+        for (MemberProgress one : node.members().progress()) {
+            all.add(new NodeStatus.Progress(
+                    NodeRecord.hex(one.memberId()),
+                    one.matchIndex(),
+                    one.silentMillis() == Long.MAX_VALUE ? null : (Long) one.silentMillis(),
+                    one.copying()));
+        }
+        return all;
+    }
+
+    /** Returns the cluster's status. Blocks until every member has responded or timed out. */
+    public ClusterStatus cluster() {
+        NodeStatus local = local();
+        AttributeRecords attributes = new AttributeRecords(node.records());
+        Map<Long, ClusterSummary.MemberResponse> responses = new HashMap<>();
+        List<ClusterSummary.KnownMember> known = new ArrayList<>();
+        Map<Long, CompletableFuture<ClusterSummary.MemberResponse>> pending = new HashMap<>();
+        Set<Long> corrupt = corruptMembers();
+        for (Member member : node.members().all()) {
+            NodeRecord nodeRecord = nodeRecord(member.id());
+            known.add(new ClusterSummary.KnownMember(
+                    member, attributes.of(member.id()), nodeRecord, corrupt.contains(member.id())));
+            if (NodeRecord.hex(member.id()).equals(local.id())) {
+                responses.put(member.id(), ClusterSummary.MemberResponse.of(local));
+            } else {
+                pending.put(
+                        member.id(),
+                        query(member, nodeRecord, local)
+                                .completeOnTimeout(
+                                        ClusterSummary.MemberResponse.failed("timeout"),
+                                        OVERALL_TIMEOUT.toMillis(),
+                                        TimeUnit.MILLISECONDS));
+            }
+        }
+        pending.forEach((id, response) -> responses.put(id, response.join()));
+        Instant now = Instant.now();
+        ClusterVersion version = node.store().version();
+        return ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now)
+                .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
+    }
+
+    /**
+     * Returns the IDs of the members that have reported their own data as corrupt. Returns an empty set while a
+     * cluster-wide CORRUPT alarm is raised: the members' data may then differ, and it is unknown which member is
+     * correct.
+     */
+    private Set<Long> corruptMembers() {
+        Alarms alarms = node.store().alarms();
+        return alarms.isRaised(Alarm.Type.CORRUPT)
+                ? Set.of()
+                : alarms.all().stream()
+                        .filter(alarm -> alarm.type() == Alarm.Type.CORRUPT)
+                        .map(Alarm::memberId)
+                        .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private ClusterSummary.Validity caValidity() {
+        return new CaRecords(node.records())
+                .trusted().stream()
+                        .findFirst()
+                        .map(signing -> new ClusterSummary.Validity(
+                                signing.getNotBefore().toInstant(),
+                                signing.getNotAfter().toInstant()))
+                        .orElse(ClusterSummary.Validity.ALWAYS);
+    }
+
+    /**
+     * Checks whether a member without an admin API is running, by opening a TCP connection to its peer address. The
+     * leader skips this check, because replication already tells it which members are reachable.
+     */
+    private CompletableFuture<ClusterSummary.MemberResponse> probePeerPort(Member member, NodeStatus local) {
+        if (local.leads()) {
+            return CompletableFuture.completedFuture(ClusterSummary.MemberResponse.NOT_ASKED);
+        }
+        PeerAddress address = member.peerAddress();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (Socket socket = new Socket()) {
+                        socket.connect(
+                                new InetSocketAddress(address.host(), address.port()), (int) MEMBER_TIMEOUT.toMillis());
+                        return ClusterSummary.MemberResponse.NOT_ASKED;
+                    } catch (SocketTimeoutException e) {
+                        return ClusterSummary.MemberResponse.failed("timeout");
+                    } catch (IOException e) {
+                        return ClusterSummary.MemberResponse.failed("cannot connect to " + address);
+                    }
+                },
+                callers);
+    }
+
+    private CompletableFuture<ClusterSummary.MemberResponse> query(
+            Member member, @Nullable NodeRecord nodeRecord, NodeStatus local) {
+        if (nodeRecord == null || nodeRecord.admin() == null || node.tls() == null) {
+            return probePeerPort(member, local);
+        }
+        AdminClient client = new AdminClient(Endpoint.parse("https://" + nodeRecord.admin()), node.tls());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return ClusterSummary.MemberResponse.of(
+                                client.get("/v1/node", NodeStatus.class, MEMBER_TIMEOUT));
+                    } catch (AgentException e) {
+                        String message = String.valueOf(e.getMessage());
+                        int reason = message.indexOf("not reachable: ");
+                        String brief = reason >= 0 ? message.substring(reason + "not reachable: ".length()) : message;
+                        return ClusterSummary.MemberResponse.failed(e.code().equals("TIMEOUT") ? "timeout" : brief);
+                    }
+                },
+                callers);
+    }
+
+    private @Nullable NodeRecord nodeRecord(long memberId) {
+        return node.records()
+                .get(NodeRecord.recordName(memberId))
+                .map(NodeRecord::decode)
+                .orElse(null);
+    }
+
+    @Override
+    public void close() {
+        callers.shutdownNow();
+    }
+}

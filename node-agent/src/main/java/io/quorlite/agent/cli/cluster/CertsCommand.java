@@ -1,0 +1,195 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.routes.CertificateOperations.CertificateStatus;
+import io.quorlite.agent.admin.routes.CertificateOperations.CertificatesStatus;
+import io.quorlite.agent.admin.routes.CertificateOperations.RotationStatus;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.pki.SpkiPin;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code certs}: shows and manages the cluster's certificates. Renewal is automatic, so these commands are for
+ * inspection and emergencies.
+ */
+@Command(
+        name = "certs",
+        description = "Shows, renews and revokes certificates. Certificates are renewed automatically before"
+                + " they expire.",
+        subcommands = {
+            CertsCommand.Status.class,
+            CertsCommand.Renew.class,
+            CertsCommand.RotateCa.class,
+            CertsCommand.Revoke.class
+        })
+public final class CertsCommand extends GroupCommand {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Command(name = "status", description = "Shows the CAs and all unexpired certificates.")
+    static final class Status extends AgentCommand {
+        @Override
+        public ExitCode execute() {
+            CertificatesStatus status =
+                    AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "Certificates", status);
+                return ExitCode.OK;
+            }
+            Instant now = Instant.now();
+            status.authorities()
+                    .forEach(ca -> out().println("CA " + ca.pin() + "\n   " + ca.subject() + "  expires in "
+                            + left(ca.notAfter(), now)));
+            TextTable table = new TextTable("NAME", "ROLE", "STORED ON", "SERIAL", "EXPIRES IN", "STATE");
+            for (CertificateStatus one : status.certificates()) {
+                table.row(
+                        one.name(),
+                        one.role(),
+                        one.keptOn() == null ? "?" : one.keptOn(),
+                        one.serial().substring(0, Math.min(12, one.serial().length())),
+                        left(one.notAfter(), now),
+                        one.state());
+            }
+            out().print(table);
+            RotationStatus rotation = status.rotation();
+            if (rotation != null) {
+                out().println(SuggestedCommands.withNodeOptions(rotationText(rotation), global, false));
+            }
+            return ExitCode.OK;
+        }
+
+        private static String left(String end, Instant now) {
+            return DurationText.format(Duration.between(now, Instant.parse(end)));
+        }
+    }
+
+    @Command(name = "renew", description = "Renews this node's certificates now, without a restart.")
+    static final class Renew extends AgentCommand {
+        @Override
+        public ExitCode execute() {
+            String reply = AdminClients.open(this).call("POST", "/v1/certs/renew", null, timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "CertificateRenewal", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("renewed this node's certificates; open connections continue to use the old ones");
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    private static String rotationText(RotationStatus rotation) {
+        String step = rotation.phase().equals("believe")
+                ? "Step 1 of 2: all nodes trust both CAs and issue new client certificates"
+                : "Step 2 of 2: all nodes get new certificates, then the old CA is dropped";
+        String clients =
+                ".\nClients over TCP need the new ca.crt, client.crt and client.key (admins: admin.crt and admin.key) from pki/"
+                        + (rotation.clientFilesReady() ? ", which are ready" : ", which are not ready yet")
+                        + (rotation.keepOldUntil() == null
+                                ? ""
+                                : ".\nUpdate and restart them by " + rotation.keepOldUntil()
+                                        + "; their old files work until then");
+        return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
+                + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step
+                + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))
+                + clients + ".\nUndo: node-agent certs rotate-ca --undo";
+    }
+
+    @Command(
+            name = "rotate-ca",
+            description = "Rotates the cluster's CA without downtime: all nodes trust both CAs, then get new"
+                    + " certificates, and then drop the old CA.")
+    static final class RotateCa extends AgentCommand {
+        @Option(names = "--undo", description = "Roll back to the previous CA.")
+        boolean undo;
+
+        @Option(
+                names = "--keep-old",
+                defaultValue = "1h",
+                paramLabel = "TIME",
+                description = "How long clients keep working with their old CA file and certificate (default:"
+                        + " ${DEFAULT-VALUE}).")
+        String keepOld = "1h";
+
+        @Override
+        public ExitCode execute() {
+            long seconds = DurationText.parse("--keep-old", keepOld, "s").toSeconds();
+            CertificatesStatus status = Json.read(
+                    AdminClients.open(this)
+                            .call(
+                                    undo ? "DELETE" : "POST",
+                                    "/v1/certs/rotation",
+                                    undo ? null : Map.of("keepOldSeconds", seconds),
+                                    timeout(LIMIT)),
+                    CertificatesStatus.class);
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "Certificates", status);
+            } else if (status.rotation() != null) {
+                out().println(SuggestedCommands.withNodeOptions(rotationText(status.rotation()), global, false));
+                out().println(SuggestedCommands.withNodeOptions(
+                        "Check the progress: node-agent certs status", global, false));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            description = "Revokes the certificates of a node, client or admin. Open connections that use them are"
+                    + " closed within seconds.")
+    static final class Revoke extends AgentCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The name or ID of a node, or the name of a client or admin.")
+        String name = "";
+
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
+        boolean force;
+
+        /**
+         * The admin API's response to {@code certs revoke}.
+         *
+         * @param revoked the name whose certificates were revoked
+         * @param member whether the certificates belong to a current cluster member
+         */
+        record Revoked(String revoked, boolean member) {}
+
+        @Override
+        public ExitCode execute() {
+            Confirmation.ask(this, "Revoke all certificates of " + name + "?");
+            String reply = AdminClients.open(this)
+                    .call(
+                            "POST",
+                            "/v1/certs/revoke/" + URLEncoder.encode(name, StandardCharsets.UTF_8)
+                                    + (force ? "?force=true" : ""),
+                            null,
+                            timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "CertificateRevocation", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("revoked the certificates of " + name
+                        + "; its connections will be closed within seconds");
+                if (Json.read(reply, Revoked.class).member()) {
+                    out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name
+                            + global.dataDirOption());
+                }
+            }
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.BackgroundProcess;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code leave}: removes this node from the cluster and then stops it. */
+@Command(
+        name = "leave",
+        description = "Permanently removes this node from the cluster and stops it. Its data directory is kept.")
+public final class LeaveCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration EXIT_WAIT = Duration.ofSeconds(10);
+
+    @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
+    boolean force;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        AdminClient client = AdminClients.local(this);
+        NodeStatus self = client.get("/v1/node", NodeStatus.class, CALL);
+        ClusterStatus cluster = client.get("/v1/status", ClusterStatus.class, CALL);
+        if (cluster.members().size() == 1) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "ONLY_COPY",
+                    "This node holds the only copy of the data; leaving would delete the cluster. To wipe it:"
+                            + " node-agent reset" + global.dataDirOption(),
+                    "");
+        }
+        Confirmation.ask(this, "Permanently remove " + self.name() + " from the cluster?");
+        client.call("DELETE", "/v1/members/" + self.id() + (force ? "?force=true" : ""), null, timeout(LIMIT));
+        stop(self.pid());
+        report(self, cluster);
+        return ExitCode.OK;
+    }
+
+    /** Waits for the removed node to exit on its own, and stops it if it does not exit in time. */
+    private void stop(long pid) throws Exception {
+        BackgroundProcess background = new BackgroundProcess(folder());
+        long deadlineNanos = System.nanoTime() + EXIT_WAIT.toNanos();
+        while (background.process().isPresent() && System.nanoTime() < deadlineNanos) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+        Optional<ProcessHandle> running = background.process();
+        if (running.isPresent() && running.get().pid() == pid) {
+            background.stop(running.get(), EXIT_WAIT, () -> {});
+        }
+    }
+
+    private void report(NodeStatus self, ClusterStatus cluster) {
+        DataFolder folder = folder();
+        if (global.output.isMachine()) {
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put("name", self.name());
+            result.put("id", self.id());
+            result.put("clusterId", cluster.clusterId());
+            result.put("dataDir", folder.root().toString());
+            Output.machine(out(), global.output, "Leave", result);
+        } else if (global.output != OutputForm.QUIET) {
+            out().println(self.name() + " left cluster " + StatusTable.shortId(cluster.clusterId())
+                    + ". Its data remains in " + folder.root() + "; to join again: node-agent join --reset <token>"
+                    + global.dataDirOption());
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The cluster administration commands, such as {@code remove-node}, {@code promote}, {@code drain} and
+ * {@code move-leader}. Any node accepts their requests and forwards them to the leader.
+ */
+public final class MemberCommands {
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+
+    private MemberCommands() {}
+
+    /** The admin API's response to a change of one member, such as a removal, a role change or a drain. */
+    record Result(String id, String name, String state) {}
+
+    record Leader(String from, String leader) {}
+
+    private abstract static class MemberCommand extends AgentCommand {
+        Result call(String method, String node, String path, @Nullable Object body) {
+            return Json.read(
+                    AdminClients.open(this).call(method, path(node) + path, body, timeout(LIMIT)), Result.class);
+        }
+
+        static String path(String node) {
+            return "/v1/members/" + URLEncoder.encode(node, StandardCharsets.UTF_8);
+        }
+
+        /** Returns {@code node} or, if it is null, the name of the node that the command is connected to. */
+        String named(@Nullable String node) {
+            return node != null
+                    ? node
+                    : AdminClients.open(this)
+                            .get("/v1/node", NodeStatus.class, Duration.ofSeconds(10))
+                            .name();
+        }
+
+        void show(Result result, String sentence) {
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "MemberChange", result);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println(SuggestedCommands.withNodeOptions(sentence, global, false));
+            }
+        }
+    }
+
+    @Command(
+            name = "remove-node",
+            description = "Permanently removes a node from the cluster, even if it is unreachable. The node stops,"
+                    + " and its data directory is kept.")
+    public static final class RemoveNode extends MemberCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
+        String node = "";
+
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
+        boolean force;
+
+        @Override
+        public ExitCode execute() {
+            Confirmation.ask(this, "Permanently remove " + node + " from the cluster?");
+            Result result = call("DELETE", node, force ? "?force=true" : "", null);
+            show(result, result.name() + " was removed from the cluster. Its data directory is kept.");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "promote", description = "Promotes a node to voter and pins it to that role.")
+    public static final class Promote extends MemberCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
+        String node = "";
+
+        @Option(names = "--auto", description = "Unpin the node, so that the cluster assigns its role automatically.")
+        boolean auto;
+
+        @Override
+        public ExitCode execute() {
+            Result result = call("POST", node, "/role", Map.of("role", auto ? "auto" : "voter"));
+            return changed(this, result, auto, "a voter");
+        }
+    }
+
+    @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role.")
+    public static final class Demote extends MemberCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
+        String node = "";
+
+        @Option(
+                names = "--to",
+                defaultValue = "standby",
+                paramLabel = "ROLE",
+                description = "The new role: standby or spare (default: ${DEFAULT-VALUE}).")
+        String role = "standby";
+
+        @Option(names = "--auto", description = "Unpin the node, so that the cluster assigns its role automatically.")
+        boolean auto;
+
+        @Override
+        public ExitCode execute() {
+            Result result = call("POST", node, "/role", Map.of("role", auto ? "auto" : role));
+            return changed(this, result, auto, "a " + role);
+        }
+    }
+
+    private static ExitCode changed(MemberCommand command, Result result, boolean auto, String role) {
+        if (result.state().equals("pending")) {
+            throw new AgentException(
+                    ExitCode.TIMEOUT,
+                    "PENDING",
+                    "The role change is pending: " + result.name() + " becomes " + role + " as soon as that is safe.",
+                    "Check the progress: node-agent status");
+        }
+        command.show(
+                result,
+                auto
+                        ? result.name() + " is unpinned; the cluster assigns its role automatically"
+                        : result.name() + " is now " + role
+                                + " and is pinned to that role. To unpin it: node-agent promote --auto "
+                                + result.name());
+        return ExitCode.OK;
+    }
+
+    @Command(name = "move-leader", description = "Transfers leadership to another node.")
+    public static final class MoveLeader extends MemberCommand {
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The new leader (default: the most up-to-date voter).")
+        @Nullable String node;
+
+        @Override
+        public ExitCode execute() {
+            AdminClient client = AdminClients.open(this);
+            Object body = node == null ? Map.of() : Map.of("to", node);
+            Leader moved = Json.read(client.call("POST", "/v1/leader", body, timeout(LIMIT)), Leader.class);
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "LeaderChange", moved);
+            } else if (global.output == OutputForm.QUIET) {
+                out().println(moved.leader());
+            } else {
+                out().println(
+                                moved.from().equals(moved.leader())
+                                        ? moved.leader() + " is already the leader"
+                                        : "Transferred leadership from " + moved.from() + " to " + moved.leader());
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "drain",
+            description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but"
+                    + " continues to replicate.")
+    public static final class Drain extends MemberCommand {
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The node's name or ID (default: this node).")
+        @Nullable String node;
+
+        @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
+        boolean force;
+
+        @Override
+        public ExitCode execute() {
+            Result result = call("POST", named(node), "/drain" + (force ? "?force=true" : ""), null);
+            show(
+                    result,
+                    result.state().equals("drained")
+                            ? result.name() + " is drained: it is neither leader nor voter. Undo: node-agent undrain "
+                                    + result.name()
+                            : result.name()
+                                    + " is draining: it stops being leader or voter as soon as that is safe. Check the"
+                                    + " progress: node-agent status");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "undrain", description = "Allows a drained node to become a voter again.")
+    public static final class Undrain extends MemberCommand {
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The node's name or ID (default: this node).")
+        @Nullable String node;
+
+        @Override
+        public ExitCode execute() {
+            Result result = call("POST", named(node), "/undrain", null);
+            show(result, result.name() + " is no longer drained and can become a voter again");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "weight",
+            description = "Sets a node's weight. If two nodes are candidates for a role, the one with the lower"
+                    + " weight is preferred.")
+    public static final class Weight extends MemberCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
+        String node = "";
+
+        @Parameters(index = "1", paramLabel = "N", description = "The weight, an integer. Every node starts with 0.")
+        int weight;
+
+        @Override
+        public ExitCode execute() {
+            Result result = call("POST", node, "/weight", Map.of("weight", weight));
+            show(result, result.name() + " has weight " + weight);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "compact",
+            description = "Compacts the key history up to the current revision and frees its space. Watches and"
+                    + " reads of older revisions then fail.")
+    public static final class Compact extends AgentCommand {
+        record Done(String revision) {}
+
+        @Override
+        public ExitCode execute() {
+            String reply = AdminClients.open(this).call("POST", "/v1/compact", null, timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "Compaction", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("compacted up to revision "
+                        + Json.read(reply, Done.class).revision());
+            }
+            return ExitCode.OK;
+        }
+    }
+}

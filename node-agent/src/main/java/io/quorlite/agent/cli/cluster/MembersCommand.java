@@ -1,0 +1,55 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.error.ExitCode;
+import java.time.Duration;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+@Command(name = "members", description = "Lists the cluster's members.")
+public final class MembersCommand extends AgentCommand {
+    @Override
+    public ExitCode execute() {
+        ClusterStatus status =
+                AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(Duration.ofSeconds(10)));
+        if (global.output.isMachine()) {
+            Output.machine(out(), global.output, "MemberList", Map.of("members", status.members()));
+            return ExitCode.OK;
+        }
+        if (global.output == OutputForm.QUIET) {
+            status.members().forEach(member -> out().println(member.name()));
+            return ExitCode.OK;
+        }
+        boolean wide = global.output == OutputForm.WIDE;
+        TextTable table = wide
+                ? new TextTable("ID", "NODE", "ROLE", "STATE", "PEER", "CLIENT", "ADMIN", "DOMAIN", "WEIGHT")
+                : new TextTable("ID", "NODE", "ROLE", "STATE", "PEER");
+        for (MemberStatus member : status.members()) {
+            String role = member.role() + (member.leader() ? " (leader)" : "");
+            if (wide) {
+                table.row(
+                        member.id(),
+                        member.name(),
+                        role,
+                        member.state(),
+                        member.peerAddress(),
+                        String.join(",", member.clientUrls()),
+                        member.adminAddress() == null ? "-" : member.adminAddress(),
+                        member.failureDomain() == null || member.failureDomain().isEmpty()
+                                ? "-"
+                                : member.failureDomain(),
+                        String.valueOf(member.weight()));
+            } else {
+                table.row(member.id(), member.name(), role, member.state(), member.peerAddress());
+            }
+        }
+        out().print(table);
+        return ExitCode.OK;
+    }
+}

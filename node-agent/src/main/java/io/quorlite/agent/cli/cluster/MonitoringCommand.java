@@ -1,0 +1,158 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.monitoring.ExportedFile;
+import io.quorlite.agent.monitoring.ScrapeConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code monitoring}: generates configuration files for Prometheus and Grafana. */
+@Command(
+        name = "monitoring",
+        description = "Generates Prometheus and Grafana configuration for the cluster.",
+        subcommands = MonitoringCommand.Export.class)
+public final class MonitoringCommand extends GroupCommand {
+    @Command(
+            name = "export",
+            description = {
+                "Writes a Prometheus scrape configuration for the cluster's nodes, alert rules, and a"
+                        + " Grafana dashboard.",
+                "Run the command again after adding or removing nodes. Files that were edited by hand are"
+                        + " not overwritten."
+            })
+    static final class Export extends AgentCommand {
+        private static final Duration CALL = Duration.ofSeconds(10);
+        private static final String SCRAPE = "prometheus.yml";
+        private static final String RULES = "quorlite-rules.yml";
+        private static final String DASHBOARD = "quorlite-dashboard.json";
+
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                required = true,
+                description = "The output directory, which is created if it does not exist.")
+        @SuppressWarnings("NullAway.Init") // injected by picocli
+        Path directory;
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "The cluster's name in Prometheus and Grafana (default: the short cluster ID).")
+        @Nullable String cluster;
+
+        @Option(names = "--force", description = "Also replace files that this command did not write.")
+        boolean force;
+
+        @Override
+        public ExitCode execute() throws IOException {
+            ClusterStatus status = AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL));
+            ScrapeConfiguration scrape = scrape(status);
+            List<ExportedFile> files = List.of(
+                    new ExportedFile(SCRAPE, scrape.text(RULES)),
+                    ExportedFile.ofResource(RULES),
+                    ExportedFile.ofResource(DASHBOARD));
+            Path target = directory.toAbsolutePath().normalize();
+            if (!force) {
+                for (ExportedFile file : files) {
+                    file.requireReplaceable(target);
+                }
+            }
+            Files.createDirectories(target);
+            List<Path> written = new ArrayList<>();
+            for (ExportedFile file : files) {
+                written.add(file.write(target));
+            }
+            say(scrape, written);
+            return ExitCode.OK;
+        }
+
+        private ScrapeConfiguration scrape(ClusterStatus status) {
+            boolean secured = status.members().stream().anyMatch(member -> member.adminAddress() != null);
+            List<ScrapeConfiguration.Target> targets = status.members().stream()
+                    .flatMap(member -> address(member, secured)
+                            .map(address -> new ScrapeConfiguration.Target(address, member.name())))
+                    .toList();
+            if (targets.isEmpty()) {
+                throw new AgentException(
+                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
+            }
+            Path pki = folder().pki();
+            ScrapeConfiguration.Tls tls = new ScrapeConfiguration.Tls(
+                    given(global.caCertificate, pki.resolve("ca.crt")),
+                    given(global.certificate, pki.resolve("admin.crt")),
+                    given(global.key, pki.resolve("admin.key")));
+            return new ScrapeConfiguration(
+                    cluster == null ? StatusTable.shortId(status.clusterId()) : cluster, targets, secured ? tls : null);
+        }
+
+        /**
+         * Returns the address from which Prometheus scrapes a member, or an empty stream if it is unknown. With TLS,
+         * this is the admin port, which serves both etcd-compatible and Quorlite metrics. A plaintext cluster has no
+         * admin port, so the client port is used.
+         */
+        private static Stream<String> address(MemberStatus member, boolean secured) {
+            return secured
+                    ? Stream.ofNullable(member.adminAddress())
+                    : member.clientUrls().stream().limit(1).map(url -> url.replaceFirst("^http://", ""));
+        }
+
+        private static Path given(@Nullable Path option, Path otherwise) {
+            return (option == null ? otherwise : option).toAbsolutePath().normalize();
+        }
+
+        private void say(ScrapeConfiguration scrape, List<Path> written) {
+            if (global.output.isMachine()) {
+                Output.machine(
+                        out(),
+                        global.output,
+                        "Monitoring",
+                        Map.of(
+                                "job",
+                                scrape.job(),
+                                "files",
+                                written.stream().map(Path::toString).toList()));
+                return;
+            }
+            if (global.output == OutputForm.QUIET) {
+                written.forEach(out()::println);
+                return;
+            }
+            ProgressLines lines = new ProgressLines(this);
+            int nodes = scrape.targets().size();
+            lines.done(
+                    "scrape " + nodes + (nodes == 1 ? " node" : " nodes"),
+                    written.get(0).toString());
+            lines.done("alert rules", written.get(1).toString());
+            lines.done("dashboard", written.get(2) + "  (Grafana: Dashboards, New, Import)");
+            out().println("Try it: prometheus --config.file="
+                    + SuggestedCommands.quoted(written.get(0).toString()));
+            if (scrape.tls() != null) {
+                out().println("The Prometheus user must be able to read "
+                        + scrape.tls().key() + ". This key grants admin access to the cluster.");
+            } else {
+                out().println("These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
+                        + " panels for Quorlite's own metrics will have no data.");
+            }
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.CreateTokenRequest;
+import io.quorlite.agent.admin.api.TokenReply;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.lifecycle.TokenText;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.token.JoinToken;
+import io.quorlite.replication.PeerAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code add-node} and {@code token}: create and manage join tokens. */
+public final class TokenCommands {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private TokenCommands() {}
+
+    @Command(name = "add-node", description = "Creates a join token and prints the command to run on the new node.")
+    public static final class AddNode extends AgentCommand {
+        @Option(names = "--ttl", paramLabel = "TIME", description = "How long the token is valid (default: 1h).")
+        @Nullable String ttl;
+
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "The number of nodes that may join with the token (default: 1).")
+        @Nullable Integer uses;
+
+        @Option(
+                names = "--role",
+                defaultValue = "auto",
+                paramLabel = "ROLE",
+                description = "The new node's role: auto, voter, standby or spare (default: ${DEFAULT-VALUE}).")
+        String role = "auto";
+
+        @Option(names = "--name", paramLabel = "NAME", description = "Restrict the token to a node with this name.")
+        @Nullable String name;
+
+        @Option(
+                names = "--description",
+                paramLabel = "TEXT",
+                description = "A description of the token, shown by 'token list'.")
+        @Nullable String description;
+
+        @Override
+        public ExitCode execute() {
+            Long ttlSeconds = ttl == null
+                    ? null
+                    : (Long) DurationText.parse("--ttl", ttl, "s").toSeconds();
+            TokenReply token = Json.read(
+                    AdminClients.open(this)
+                            .call(
+                                    "POST",
+                                    "/v1/tokens",
+                                    new CreateTokenRequest(ttlSeconds, uses, role, name, description),
+                                    timeout(LIMIT)),
+                    TokenReply.class);
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "Token", token);
+            } else if (global.output == OutputForm.QUIET) {
+                out().println(token.token());
+            } else {
+                show(token);
+            }
+            return ExitCode.OK;
+        }
+
+        private void show(TokenReply token) {
+            String times = token.uses() == 1 ? "once" : token.uses() + " times";
+            out().println("Run this on the new node (valid "
+                    + DurationText.format(Duration.ofSeconds(token.ttlSeconds())) + ", " + times + "):");
+            out().println();
+            out().println("    node-agent join " + token.token());
+            out().println();
+            out().println("Addresses in the token: " + String.join(", ", token.endpoints()) + "  Token id: "
+                    + token.id());
+            if (token.endpoints().stream()
+                    .allMatch(endpoint -> endpoint.startsWith("127.") || endpoint.startsWith("[::1]"))) {
+                out().println("These are loopback addresses, so the new node must run on this host, with its own"
+                        + " --data-dir and its own --advertise address, such as 127.0.0.12.");
+            }
+        }
+    }
+
+    @Command(
+            name = "token",
+            description = "Lists, inspects and revokes join tokens.",
+            subcommands = {ListTokens.class, Inspect.class, Revoke.class})
+    public static final class Token extends GroupCommand {}
+
+    /** A join token as the admin API lists it, without its secret. */
+    record Shown(
+            String id,
+            String role,
+            @Nullable String name,
+            String description,
+            String createdBy,
+            String createdAt,
+            String expires,
+            int uses,
+            int maxUses,
+            List<String> usedBy,
+            String state) {}
+
+    record ShownTokens(List<Shown> tokens) {}
+
+    @Command(name = "list", description = "Lists the join tokens, without their secrets.")
+    static final class ListTokens extends AgentCommand {
+        @Override
+        public ExitCode execute() {
+            ShownTokens all = AdminClients.open(this).get("/v1/tokens", ShownTokens.class, timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "TokenList", all);
+                return ExitCode.OK;
+            }
+            if (global.output == OutputForm.QUIET) {
+                all.tokens().forEach(token -> out().println(token.id()));
+                return ExitCode.OK;
+            }
+            TextTable table = new TextTable("ID", "STATE", "ROLE", "USES", "EXPIRES", "USED BY", "DESCRIPTION");
+            for (Shown token : all.tokens()) {
+                table.row(
+                        token.id(),
+                        token.state(),
+                        token.role(),
+                        token.uses() + "/" + token.maxUses(),
+                        token.expires(),
+                        token.usedBy().isEmpty() ? "-" : String.join(", ", token.usedBy()),
+                        token.description());
+            }
+            out().print(table);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "inspect",
+            description = "Decodes a join token without contacting the cluster. The secret is not shown.")
+    static final class Inspect extends AgentCommand {
+        @Parameters(index = "0", paramLabel = "TOKEN", description = "The join token.")
+        String text = "";
+
+        @Override
+        public ExitCode execute() {
+            JoinToken token = TokenText.parse(text);
+            Map<String, Object> shown = new LinkedHashMap<>();
+            shown.put("id", token.id().toString());
+            shown.put(
+                    "clusterId", token.clusterId() == 0 ? "?" : String.format(Locale.ROOT, "%016x", token.clusterId()));
+            shown.put(
+                    "role", token.role() == null ? "auto" : token.role().name().toLowerCase(Locale.ROOT));
+            boolean hasExpiry = token.expires().getEpochSecond() != 0;
+            shown.put("expires", hasExpiry ? token.expires().toString() : "?");
+            shown.put("expired", hasExpiry && Instant.now().isAfter(token.expires()));
+            shown.put(
+                    "endpoints",
+                    token.endpoints().stream().map(PeerAddress::toString).toList());
+            shown.put("caPins", token.pins().stream().map(SpkiPin::toString).toList());
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "TokenInspection", shown);
+            } else {
+                shown.forEach((key, value) -> out().println(key + ": " + value));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            description = "Revokes a join token. Nodes that have already joined with it remain members.")
+    static final class Revoke extends AgentCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The token's ID, such as k3x9q2.")
+        String id = "";
+
+        @Override
+        public ExitCode execute() {
+            String reply = AdminClients.open(this).call("DELETE", "/v1/tokens/" + id, null, timeout(LIMIT));
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "TokenRevocation", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("Token " + id + " is revoked");
+            }
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.FindingLines;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.Version;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.sysinfo.Finding;
+import io.quorlite.agent.sysinfo.Finding.Verdict;
+import io.quorlite.agent.upgrade.UpgradeCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "check",
+        description = {
+            "Checks whether the local node can be upgraded to this binary's version, and reports the"
+                    + " effects and any blockers. Changes nothing.",
+            "Exits with 10 if the versions are incompatible, with 13 if another problem must be fixed"
+                    + " first, and with 12 on warnings."
+        })
+final class UpgradeCheckCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(15);
+
+    /** The node's response to {@code GET /v1/config}. */
+    private record Settings(List<Shown> settings) {
+        record Shown(String key, String value, String origin) {}
+    }
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = UpgradeCommand.local(this);
+        AdminClient client = AdminClients.local(this);
+        List<Finding> findings = UpgradeCheck.findings(
+                client.get("/v1/status", ClusterStatus.class, timeout(CALL)), host(folder, client));
+        FindingLines.show(this, "UpgradeReport", findings);
+        if (has(findings, Verdict.REJECT)) {
+            boolean versions = findings.stream()
+                    .anyMatch(one -> one.name().equals(UpgradeCheck.VERSIONS) && one.verdict() == Verdict.REJECT);
+            return versions ? ExitCode.VERSION_SKEW : ExitCode.PREFLIGHT;
+        }
+        return has(findings, Verdict.WARN) ? ExitCode.DEGRADED : ExitCode.OK;
+    }
+
+    private static boolean has(List<Finding> findings, Verdict verdict) {
+        return findings.stream().anyMatch(one -> one.verdict() == verdict);
+    }
+
+    private static UpgradeCheck.Host host(DataFolder folder, AdminClient client) throws IOException {
+        Map<String, String> former = new TreeMap<>();
+        for (Settings.Shown shown :
+                client.get("/v1/config", Settings.class, CALL).settings()) {
+            if (shown.origin().equals("default")) {
+                former.put(shown.key(), shown.value());
+            }
+        }
+        // Loading the configuration also throws if it has settings that this binary's version does not support.
+        Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder.config());
+        Map<String, String> now = new TreeMap<>();
+        for (Key key : Key.values()) {
+            if (configuration.get(key).origin().equals("default")) {
+                now.put(key.path(), configuration.text(key));
+            }
+        }
+        return new UpgradeCheck.Host(
+                Version.current(),
+                client.get("/v1/node", NodeStatus.class, CALL).dbSizeBytes(),
+                Files.getFileStore(folder.root()).getUsableSpace(),
+                former,
+                now);
+    }
+}

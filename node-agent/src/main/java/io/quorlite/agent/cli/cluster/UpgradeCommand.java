@@ -1,0 +1,271 @@
+package io.quorlite.agent.cli.cluster;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.UpgradeRoute;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.config.Version;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.upgrade.NodeUpgrade;
+import io.quorlite.agent.upgrade.UpgradeListener;
+import io.quorlite.agent.upgrade.UpgradeState;
+import io.quorlite.agent.upgrade.UpgradeStateFile;
+import io.quorlite.agent.upgrade.UpgradeStatus;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code upgrade}: performs a rolling upgrade to this binary's version. It can be rolled back until it is finalized.
+ */
+@Command(
+        name = "upgrade",
+        description = {
+            "Performs a rolling upgrade of the cluster to this binary's version, without downtime."
+                    + " Without a sub-command, shows the upgrade status and the next step.",
+            "Run 'upgrade run' on each node with the new binary, then run 'upgrade finalize' once."
+        },
+        subcommands = {
+            UpgradeCheckCommand.class,
+            UpgradeCommand.Run.class,
+            UpgradeCommand.Finalize.class,
+            UpgradeCommand.Rollback.class
+        })
+public final class UpgradeCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(15);
+
+    @Override
+    public ExitCode execute() throws Exception {
+        Optional<UpgradeState> change =
+                global.endpoint == null ? new UpgradeStateFile(folder()).read() : Optional.empty();
+        if (change.isPresent() && change.get().isInProgress()) {
+            throw new AgentException(
+                    ExitCode.DEGRADED,
+                    "INTERRUPTED",
+                    "This node's switch from version " + change.get().from().version() + " to "
+                            + change.get().to().version() + " was interrupted or is still in progress.",
+                    "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
+        }
+        show(this, AdminClients.open(this).get("/v1/status", ClusterStatus.class, timeout(CALL)), change.orElse(null));
+        return ExitCode.OK;
+    }
+
+    private static void show(AgentCommand command, ClusterStatus status, @Nullable UpgradeState last) {
+        UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
+        GlobalOptions global = command.global;
+        String next = upgradeStatus.next().isEmpty() ? "" : "node-agent " + upgradeStatus.next();
+        UpgradeState.Failure failure =
+                last == null || last.step() != UpgradeState.Step.TAKEN_BACK ? null : last.failure();
+        if (global.output.isMachine()) {
+            Map<String, Object> all = new LinkedHashMap<>();
+            all.put("state", upgradeStatus.state());
+            all.put("clusterVersion", status.clusterVersion() == null ? "0.1" : status.clusterVersion());
+            all.put("program", Version.current());
+            all.put("nodes", status.members().stream().map(UpgradeCommand::node).toList());
+            all.put("next", next);
+            if (failure != null) {
+                all.put("takenBack", failure.message());
+            }
+            Output.machine(command.out(), global.output, "Upgrade", all);
+            return;
+        }
+        if (global.output == OutputForm.QUIET) {
+            command.out().println(next);
+            return;
+        }
+        command.out().print(versions(status));
+        if (failure != null) {
+            command.out().println("The last upgrade attempt on this node was rolled back: " + failure.message());
+        }
+        command.out().println(next(upgradeStatus, global));
+    }
+
+    private static String next(UpgradeStatus upgradeStatus, GlobalOptions global) {
+        return upgradeStatus.next().isEmpty()
+                ? upgradeStatus.text()
+                : SuggestedCommands.withNodeOptions(
+                        upgradeStatus.text() + " " + suggestion(upgradeStatus), global, false);
+    }
+
+    /**
+     * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If that is
+     * {@code upgrade run}, it is marked as meant for the nodes that still run the old version.
+     */
+    private static String suggestion(UpgradeStatus upgradeStatus) {
+        return upgradeStatus.next().equals("upgrade run")
+                ? Suggestion.on("each of them", upgradeStatus.next())
+                : "node-agent " + upgradeStatus.next();
+    }
+
+    private static TextTable versions(ClusterStatus status) {
+        TextTable table = new TextTable("NODE", "VERSION");
+        status.members().forEach(member -> table.row(member.name(), version(member)));
+        return table;
+    }
+
+    private static Map<String, String> node(MemberStatus member) {
+        return Map.of("name", member.name(), "version", version(member));
+    }
+
+    private static String version(MemberStatus member) {
+        return member.version() == null ? "?" : member.version();
+    }
+
+    /**
+     * The base class of {@code upgrade run} and {@code upgrade rollback}, which restart the local node with another
+     * binary.
+     */
+    abstract static class BinarySwitchCommand extends AgentCommand {
+        private static final Duration START_MAX = Duration.ofMinutes(5);
+        private static final Duration WAIT_FOR_OTHER_NODES_MAX = Duration.ofMinutes(30);
+
+        @Option(
+                names = "--start-timeout",
+                paramLabel = "TIME",
+                description = "How long the restarted node may take to serve requests before the previous binary is"
+                        + " started again (default: 5m). --timeout sets how long to wait for the other nodes"
+                        + " (default: 30m).")
+        @Nullable String startTimeout;
+
+        abstract NodeUpgrade.Done change(NodeUpgrade node) throws Exception;
+
+        @Override
+        public ExitCode execute() throws Exception {
+            DataFolder folder = local(this);
+            ProgressLines lines = new ProgressLines(this);
+            UpgradeListener progress = new UpgradeListener() {
+                @Override
+                public void done(String phase, String label, String text) {
+                    lines.done(phase, label, text);
+                }
+
+                @Override
+                public void inProgress(String text) {
+                    lines.inProgress("upgrade", text, 0, 0);
+                }
+            };
+            Duration start =
+                    startTimeout == null ? START_MAX : DurationText.parse("--start-timeout", startTimeout, "s");
+            NodeUpgrade.Done done = change(new NodeUpgrade(folder, progress, timeout(WAIT_FOR_OTHER_NODES_MAX), start));
+            lines.result("NodeUpgrade", done);
+            lines.say(done.node() + " runs version " + done.to() + (done.changed() ? "." : " already."));
+            if (!global.output.isMachine() && global.output != OutputForm.QUIET) {
+                showCluster(done);
+            }
+            return ExitCode.OK;
+        }
+
+        /**
+         * Prints every member's version and the next upgrade step. A failure to fetch them does not fail the command,
+         * because the local node's upgrade or rollback has already succeeded.
+         */
+        private void showCluster(NodeUpgrade.Done done) {
+            try {
+                ClusterStatus status = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
+                out().print(versions(status));
+                UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
+                if (!upgradeStatus.next().isEmpty() && done.to().equals(Version.current())) {
+                    out().println(next(upgradeStatus, global));
+                }
+            } catch (AgentException error) {
+                out().println("To see the other nodes' versions: node-agent upgrade");
+            }
+        }
+    }
+
+    static DataFolder local(AgentCommand command) {
+        if (command.global.endpoint != null) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "--endpoint cannot be used here: run this command on the node's own host, with the binary"
+                            + " that the node should run");
+        }
+        DataFolder folder = command.folder();
+        folder.requireAccess();
+        return folder;
+    }
+
+    @Command(
+            name = "run",
+            description = {
+                "Upgrades the local node to this binary. Run it on each host with the new binary. It can"
+                        + " run on all hosts at once: the nodes restart one at a time, the leader last.",
+                "If the node does not become ready with this binary, the previous binary is started again."
+            })
+    static final class Run extends BinarySwitchCommand {
+        @Override
+        NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
+            if (folder().isInitialised()) { // validate the configuration before stopping the node
+                Configuration configuration = Configuration.load(Map.of(), System.getenv(), folder().config());
+                var unused = NodeSettings.of(configuration, folder().root(), "", "");
+            }
+            return node.upgrade();
+        }
+    }
+
+    @Command(
+            name = "rollback",
+            description = "Rolls the local node back to the binary from before the upgrade, keeping the current"
+                    + " data. Possible only before 'upgrade finalize'.")
+    static final class Rollback extends BinarySwitchCommand {
+        @Override
+        NodeUpgrade.Done change(NodeUpgrade node) throws Exception {
+            return node.rollBack();
+        }
+    }
+
+    @Command(
+            name = "finalize",
+            description = "Enables the new version's features after all nodes have been upgraded. The upgrade"
+                    + " cannot be rolled back afterwards. Run it once, on any node.")
+    static final class Finalize extends AgentCommand {
+        private static final Duration LIMIT = Duration.ofSeconds(60);
+
+        @Override
+        public ExitCode execute() {
+            AdminClient client = AdminClients.open(this);
+            ClusterStatus status = client.get("/v1/status", ClusterStatus.class, timeout(LIMIT));
+            UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
+            if (upgradeStatus.state() == UpgradeStatus.State.UNDER_WAY) {
+                throw new AgentException(
+                        ExitCode.VERSION_SKEW,
+                        "NOT_ALL_UPGRADED",
+                        "Nothing was changed. " + upgradeStatus.text() + " " + suggestion(upgradeStatus),
+                        "");
+            }
+            if (upgradeStatus.state() == UpgradeStatus.State.TO_FINALIZE) {
+                Confirmation.ask(
+                        this, "After this, no node can roll back to the previous version. Finalize the upgrade?");
+            }
+            String reply = client.call("POST", UpgradeRoute.PATH, null, timeout(LIMIT));
+            UpgradeRoute.Finalized done = Json.read(reply, UpgradeRoute.Finalized.class);
+            if (global.output.isMachine()) {
+                Output.reply(out(), global.output, "UpgradeEnd", reply);
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("The cluster version is " + (done.changed() ? "now " : "already ") + done.clusterVersion()
+                        + (done.changed() ? ", and its new features are enabled." : "."));
+            }
+            return ExitCode.OK;
+        }
+    }
+}

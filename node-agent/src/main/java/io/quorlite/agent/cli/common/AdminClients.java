@@ -1,0 +1,28 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.config.DataFolder;
+
+/** Creates admin API clients for the node that a CLI command selects with {@code --endpoint} or {@code --data-dir}. */
+public final class AdminClients {
+    private AdminClients() {}
+
+    public static AdminClient open(AgentCommand command) {
+        GlobalOptions global = command.global;
+        if (global.endpoint == null) {
+            return local(command);
+        }
+        Endpoint endpoint = Endpoint.parse(global.endpoint);
+        if (endpoint instanceof Endpoint.Local) {
+            return new AdminClient(endpoint, null);
+        }
+        return new AdminClient(endpoint, ClientCertificate.context(global, command.folder()));
+    }
+
+    public static AdminClient local(AgentCommand command) {
+        DataFolder folder = command.folder();
+        folder.requireAccess();
+        return new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+    }
+}

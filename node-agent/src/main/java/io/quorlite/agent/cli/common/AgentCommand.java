@@ -1,0 +1,92 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.cli.output.OutputErrors;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.error.ExitCode;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * The base class of the {@code node-agent} CLI commands. It provides the options that all commands share, such as
+ * {@code --data-dir} and {@code --output}.
+ */
+@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
+public abstract class AgentCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    public CommandSpec spec;
+
+    @Mixin
+    public final GlobalOptions global = new GlobalOptions();
+
+    @Override
+    public final Integer call() throws Exception {
+        if (spec.parent().userObject() instanceof AgentCommand outer) {
+            global.addFrom(outer.global);
+        }
+        ExitCode exitCode = execute();
+        out().flush();
+        if (needsOutput()) {
+            // throws on an output error, unless the cause is a pipe that its reader closed
+            boolean unused = isOutputClosed();
+        }
+        return exitCode.number();
+    }
+
+    /** Runs the command. Errors are reported by throwing. */
+    public abstract ExitCode execute() throws Exception;
+
+    /** Returns whether the command fails if its output cannot be written. */
+    public boolean needsOutput() {
+        return true;
+    }
+
+    public PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    public PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    /**
+     * Returns whether standard output is a pipe whose reader has closed it. This is detected only after a write.
+     *
+     * @throws io.quorlite.agent.error.AgentException if output failed for another reason, such as a full disk
+     */
+    public final boolean isOutputClosed() {
+        if (!out().checkError() && !System.out.checkError()) {
+            return false;
+        }
+        OutputErrors.throwUnlessBrokenPipe();
+        return true;
+    }
+
+    /**
+     * Returns the data directory of the node that this command operates on: {@code --data-dir}, or else the default.
+     */
+    public DataFolder folder() {
+        if (global.dataDirectory != null) {
+            return new DataFolder(global.dataDirectory);
+        }
+        return createsNode() ? DataFolder.byDefault(System.getenv()) : DataFolder.ofExistingNode(System.getenv());
+    }
+
+    /**
+     * Returns whether this command creates a node, as {@code init} and {@code join} do. If so, an existing
+     * {@code ./data} is not considered as the default data directory.
+     */
+    public boolean createsNode() {
+        return false;
+    }
+
+    public Duration timeout(Duration otherwise) {
+        return global.timeout == null ? otherwise : DurationText.parse("--timeout", global.timeout, "s");
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.TextFile;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.pki.Pem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Builds the TLS context with which a CLI command calls a node's admin API over TCP. It uses {@code --cacert},
+ * {@code --cert} and {@code --key}, which default to the CA and the admin certificate in the data directory.
+ */
+public final class ClientCertificate {
+    private static final char[] NO_PASSWORD = {};
+
+    private ClientCertificate() {}
+
+    static SSLContext context(GlobalOptions options, DataFolder folder) {
+        Files pemFiles = files(options, folder);
+        return context(pemFiles.authority, pemFiles.certificate, pemFiles.key);
+    }
+
+    /** The PEM files for a TLS client: the CA certificate, the client certificate and its private key. */
+    public record Files(Path authority, Path certificate, Path key) {}
+
+    public static Files files(GlobalOptions options, DataFolder folder) {
+        return new Files(
+                options.caCertificate == null ? folder.pki().resolve("ca.crt") : options.caCertificate,
+                options.certificate == null ? folder.pki().resolve("admin.crt") : options.certificate,
+                options.key == null ? folder.pki().resolve("admin.key") : options.key);
+    }
+
+    /** Returns a TLS context with the certificate of the node in {@code folder}. */
+    public static SSLContext node(DataFolder folder) {
+        Path pki = folder.pki();
+        return context(pki.resolve("ca.crt"), pki.resolve("node.crt"), pki.resolve("node.key"));
+    }
+
+    private static SSLContext context(Path caCertificate, Path certificate, Path key) {
+        try {
+            KeyStore keyStore = empty();
+            PrivateKey privateKey = Pem.privateKey(read("--key", key));
+            List<X509Certificate> chain = Pem.certificates(read("--cert", certificate));
+            keyStore.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(keyStore, NO_PASSWORD);
+            KeyStore trustStore = empty();
+            for (X509Certificate one : Pem.certificates(read("--cacert", caCertificate))) {
+                trustStore.setCertificateEntry("ca-" + trustStore.size(), one);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trustStore);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+            throw new AgentException(
+                    ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
+        }
+    }
+
+    private static KeyStore empty() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+
+    private static String read(String option, Path file) throws IOException {
+        if (!file.toFile().exists()) {
+            throw new AgentException(
+                    ExitCode.IDENTITY,
+                    "an https endpoint requires TLS certificates, but " + file
+                            + " does not exist; specify the file with " + option);
+        }
+        return TextFile.read(file);
+    }
+}

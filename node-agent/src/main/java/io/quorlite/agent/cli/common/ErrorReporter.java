@@ -1,0 +1,44 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.cli.output.ErrorJson;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.logging.AgentLogging;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+
+/** Reports a command's failure in the requested output format. */
+public final class ErrorReporter {
+    private ErrorReporter() {}
+
+    /**
+     * Prints the failure and returns the exit code.
+     *
+     * @param joining whether the failed command is {@code join}, in which case this host has no node yet that
+     *     suggested commands could address
+     */
+    public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
+        AgentException plain = ErrorTranslator.toAgentException(failure);
+        AgentException error = new AgentException(
+                plain.exitCode(),
+                plain.code(),
+                SuggestedCommands.withNodeOptions(String.valueOf(plain.getMessage()), options, joining),
+                SuggestedCommands.withNodeOptions(plain.hint(), options, joining));
+        if (options.output.isMachine()) {
+            err.println(ErrorJson.of(error));
+        } else if (AgentLogging.isStructured()) {
+            // a running node's stderr is its JSON log, which must contain no plain text
+            AgentLogging.logFatal(error, failure);
+        } else {
+            err.println(error.text());
+            if (options.verbose.length > 0) {
+                StringWriter stack = new StringWriter();
+                failure.printStackTrace(new PrintWriter(stack));
+                err.print(stack);
+            }
+        }
+        err.flush();
+        return error.exitCode() == ExitCode.OK ? 1 : error.exitCode().number();
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.http.Json;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Prints the progress of a long-running command, as text or as one JSON object per step. Not thread-safe. */
+public final class ProgressLines {
+    private static final int LABEL_WIDTH = 18;
+    private static final long PLAIN_MILLIS = 5_000;
+
+    private final OutputForm form;
+    private final PrintWriter out;
+    private final boolean interactive = Terminal.isInteractive();
+    private boolean open;
+    private long lastNanos;
+
+    public ProgressLines(AgentCommand command) {
+        this(command.global.output, command.out());
+    }
+
+    public ProgressLines(OutputForm form, PrintWriter out) {
+        this.form = form;
+        this.out = out;
+    }
+
+    /** Reports a completed step as {@code ✔ label text}. */
+    public void done(String label, String text) {
+        done(label, label, text);
+    }
+
+    /**
+     * Reports a completed step as {@code ✔ label text}, or as a JSON object if the output is machine-readable.
+     *
+     * @param phase the step's name in the JSON object's {@code phase} field; scripts may depend on it, unlike on
+     *     {@code label}
+     */
+    public void done(String phase, String label, String text) {
+        if (isSilent("done", phase, text)) {
+            return;
+        }
+        endLine();
+        String pad = label.length() >= LABEL_WIDTH ? " " : " ".repeat(LABEL_WIDTH - label.length());
+        out.println(Terminal.done() + label + (text.isEmpty() ? "" : pad + text));
+        out.flush();
+    }
+
+    /**
+     * Reports a step in progress. On a terminal one line is updated in place; otherwise a line is printed every five
+     * seconds.
+     */
+    public void inProgress(String phase, String text, long done, long total) {
+        if (form.isMachine()) {
+            if (due()) {
+                Map<String, Object> step = new LinkedHashMap<>();
+                step.put("type", "progress");
+                step.put("phase", phase);
+                step.put("done", done);
+                step.put("total", total);
+                out.println(Json.write(step));
+                out.flush();
+            }
+        } else if (form != OutputForm.QUIET && interactive) {
+            out.print("\r\u001b[K" + Terminal.inProgress() + text);
+            out.flush();
+            open = true;
+        } else if (form != OutputForm.QUIET && due()) {
+            out.println(Terminal.inProgress() + text);
+            out.flush();
+        }
+    }
+
+    private boolean due() {
+        long now = System.nanoTime();
+        if (lastNanos != 0 && now - lastNanos < PLAIN_MILLIS * 1_000_000) {
+            return false;
+        }
+        lastNanos = now;
+        return true;
+    }
+
+    private boolean isSilent(String type, String phase, String text) {
+        if (form.isMachine()) {
+            Map<String, Object> step = new LinkedHashMap<>();
+            step.put("type", type);
+            step.put("phase", phase);
+            step.put("text", text);
+            out.println(Json.write(step));
+            out.flush();
+            return true;
+        }
+        return form == OutputForm.QUIET;
+    }
+
+    /** Prints a line of text, unless the output is machine-readable or quiet. */
+    public void say(String text) {
+        if (!form.isMachine() && form != OutputForm.QUIET) {
+            endLine();
+            out.println(text);
+            out.flush();
+        }
+    }
+
+    /** Prints the command's final result if the output format is JSON or YAML, and does nothing otherwise. */
+    public void result(String kind, Object value) {
+        if (form.isMachine()) {
+            Output.machine(out, form, kind, value);
+            out.flush();
+        }
+    }
+
+    public void endLine() {
+        if (open) {
+            out.print("\r\u001b[K");
+            open = false;
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.quorlite.agent.cli.common;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.DatabaseSummary;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.SqlQuotaUsage;
+import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.DurationText;
+import io.quorlite.agent.config.Sizes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Renders the cluster's status as text. Does no I/O. */
+public final class StatusTable {
+    private static final int DATABASES_SHOWN = 10;
+
+    private StatusTable() {}
+
+    public static String of(ClusterStatus status, boolean wide, Instant now, Colours colours) {
+        StringBuilder text = new StringBuilder();
+        text.append(headline(status, colours)).append('\n');
+        text.append(members(status, wide, now));
+        text.append(databases(status.databases(), status.sqlRoom(), wide));
+        if (!wide) {
+            status.members().stream()
+                    .filter(member -> !member.isHealthy())
+                    .forEach(member -> text.append(member.name())
+                            .append(": ")
+                            .append(member.message())
+                            .append('\n'));
+        }
+        for (ClusterStatus.Warning warning : status.warnings()) {
+            text.append(colours.yellow("WARNING: ")).append(warning.text()).append('\n');
+        }
+        if (status.degraded() != null) {
+            text.append(colours.red("DEGRADED: ")).append(status.degraded()).append('\n');
+        }
+        return text.toString();
+    }
+
+    /**
+     * Renders the summary above the member table: cluster ID, high availability, revision, database size, last backup
+     * and alarms. It takes one line if it fits, otherwise two.
+     */
+    private static String headline(ClusterStatus status, Colours colours) {
+        String first = "CLUSTER " + shortId(status.clusterId()) + "   ";
+        String second = "revision " + status.revision() + "   db " + Sizes.format(status.dbSizeBytes()) + " of "
+                + Sizes.format(status.quotaBytes())
+                + lastBackup(status.backup());
+        String alarms = status.alarms().isEmpty() ? "" : "ALARM " + String.join(", ", status.alarms());
+        int width = first.length()
+                + highAvailability(status, Colours.OFF).length()
+                + 3
+                + second.length()
+                + (alarms.isEmpty() ? 0 : 3 + alarms.length());
+        return first
+                + highAvailability(status, colours)
+                + (width <= TextTable.WIDTH ? "   " : "\n")
+                + second
+                + (alarms.isEmpty() ? "" : "   " + colours.red(alarms));
+    }
+
+    /**
+     * Returns the text "last backup N ago" for the status summary, or an empty string if there is no backup. That is
+     * normal for a new cluster, whose first scheduled backup runs after a few minutes.
+     */
+    private static String lastBackup(@Nullable BackupStatus backup) {
+        String age = backup == null ? null : backup.age();
+        return age == null ? "" : "   last backup " + age + " ago";
+    }
+
+    private static String highAvailability(ClusterStatus status, Colours colours) {
+        int tolerance = status.faultTolerance();
+        if (status.ha()) {
+            return colours.green("HA yes") + ", tolerates " + tolerance + (tolerance == 1 ? " failure" : " failures");
+        }
+        return colours.yellow("HA no") + " (" + whyNotHighlyAvailable(status) + ")";
+    }
+
+    /**
+     * Returns a phrase that explains why the cluster is not highly available, such as "2 voters tolerate 0 failures".
+     */
+    public static String whyNotHighlyAvailable(ClusterStatus status) {
+        ClusterStatus.Quorum quorum = status.quorum();
+        int voters = quorum.voters();
+        if (status.members().size() == 1) {
+            return "1 node, tolerates 0 failures";
+        }
+        if (quorum.healthy() < voters) {
+            return quorum.healthy() + " of " + voters + " voters" + (quorum.healthy() == 1 ? " responds" : " respond")
+                    + ", tolerates 0 failures";
+        }
+        if (voters > 2
+                && !status.hasNoLeader()
+                && status.members().stream()
+                        .anyMatch(one -> one.isVoter() && one.state().equals("degraded"))) {
+            return "not all of " + voters + " voters can serve, tolerates 0 failures";
+        }
+        if (voters > 2) {
+            return status.hasNoLeader()
+                    ? "no leader, tolerates 0 failures"
+                    : "not all of " + voters + " voters have caught up, tolerates 0 failures";
+        }
+        return voters + (voters == 1 ? " voter tolerates" : " voters tolerate") + " 0 failures";
+    }
+
+    /** Returns the advice on how to reach high availability, to print after {@link #whyNotHighlyAvailable}. */
+    public static String availabilityAdvice(ClusterStatus status, Path dataDirectory) {
+        boolean tooFew = status.quorum().voters() < 3
+                && status.quorum().healthy() == status.quorum().voters();
+        return tooFew ? "Add one more node." : "See: node-agent status --data-dir " + dataDirectory;
+    }
+
+    /** Abbreviates a cluster ID to its first eight hex digits, as {@code xxxx-xxxx}. */
+    public static String shortId(String clusterId) {
+        return clusterId.length() < 8 ? clusterId : clusterId.substring(0, 4) + "-" + clusterId.substring(4, 8);
+    }
+
+    private static String members(ClusterStatus status, boolean wide, Instant now) {
+        boolean mixed = status.members().stream()
+                        .map(MemberStatus::version)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1;
+        TextTable table = wide
+                ? new TextTable(
+                        "ID", "NODE", "ROLE", "STATE", "ADDRESS", "CLIENT", "ADMIN", "VERSION", "LAG", "DB", "CERT",
+                        "DOMAIN", "WEIGHT", "MESSAGE")
+                : mixed
+                        ? new TextTable("NODE", "ROLE", "STATE", "ADDRESS", "LAG", "DB", "CERT", "VERSION")
+                        : new TextTable("NODE", "ROLE", "STATE", "ADDRESS", "LAG", "DB", "CERT");
+        for (MemberStatus member : status.members()) {
+            String name = member.name() + (member.leader() ? " *" : "");
+            String role = member.role()
+                    + (member.leader() ? " (leader)" : "")
+                    + (Boolean.TRUE.equals(member.draining()) ? " (draining)" : "");
+            String lag = orUnknown(member.lagEntries());
+            String database = member.dbSizeBytes() == null ? "?" : Sizes.format(member.dbSizeBytes());
+            String certificate = certificate(member, now);
+            String version = orUnknown(member.version());
+            if (wide) {
+                table.row(
+                        member.id(),
+                        name,
+                        role,
+                        state(member),
+                        member.peerAddress(),
+                        String.join(",", member.clientUrls()),
+                        member.adminAddress() == null ? "-" : member.adminAddress(),
+                        version,
+                        lag,
+                        database,
+                        certificate,
+                        member.failureDomain() == null || member.failureDomain().isEmpty()
+                                ? "-"
+                                : member.failureDomain(),
+                        orUnknown(member.weight()),
+                        member.message());
+            } else {
+                List<String> cells = new ArrayList<>(
+                        List.of(name, role, state(member), member.peerAddress(), lag, database, certificate));
+                if (mixed) {
+                    cells.add(version);
+                }
+                table.row(cells.toArray(String[]::new));
+            }
+        }
+        return table.toString();
+    }
+
+    /**
+     * Renders the table of SQL databases. With more than ten databases and without {@code wide}, it lists only the
+     * unhealthy ones and a total row. If an SQL storage quota is set, the total row always appears and shows the quota.
+     */
+    private static String databases(
+            @Nullable List<DatabaseSummary> databases, @Nullable SqlQuotaUsage quotaUsage, boolean wide) {
+        if (databases == null) {
+            return "";
+        }
+        boolean all = wide || databases.size() <= DATABASES_SHOWN;
+        TextTable table = new TextTable("SQL DATABASE", "SIZE", "LAG", "STATE");
+        for (DatabaseSummary database : databases) {
+            if (all || !database.isHealthy()) {
+                table.row(
+                        database.name(),
+                        Sizes.format(database.sizeBytes()),
+                        String.valueOf(database.lagEntries()),
+                        database.state() + (database.isHealthy() ? "" : ": " + database.message()));
+            }
+        }
+        if (quotaUsage != null) {
+            table.row(
+                    databases.size() + " total",
+                    Sizes.format(quotaUsage.usedBytes()) + " of " + Sizes.format(quotaUsage.quotaBytes()),
+                    "",
+                    "");
+        } else if (!all) {
+            long bytes =
+                    databases.stream().mapToLong(DatabaseSummary::sizeBytes).sum();
+            table.row(databases.size() + " total", Sizes.format(bytes), "", "");
+        }
+        return "\n" + table;
+    }
+
+    private static String state(MemberStatus member) {
+        Long down = member.downMillis();
+        return member.state()
+                + (down == null
+                        ? ""
+                        : " " + DurationText.format(Duration.ofMillis(down)).replace(" ", ""));
+    }
+
+    private static String orUnknown(@Nullable Object value) {
+        return value == null ? "?" : String.valueOf(value);
+    }
+
+    private static String certificate(MemberStatus member, Instant now) {
+        if (member.certNotAfter() == null) {
+            return member.adminAddress() == null && member.isHealthy() ? "-" : "?";
+        }
+        Duration left = Duration.between(now, Instant.parse(member.certNotAfter()));
+        return left.isNegative() ? "expired" : DurationText.format(left);
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.admin.routes.DatabaseRoutes;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ClientCertificate;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.shell.Database;
+import io.quorlite.agent.shell.SqlErrors;
+import io.quorlite.jdbc.QuorliteDataSource;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.SessionSource;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
+import io.quorlite.remote.RemoteProvider;
+import io.quorlite.remote.internal.RemoteDatabase;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A JDBC connection of the {@code sql} command to one of the cluster's SQL databases. It uses the Unix socket or the
+ * client port of the selected node.
+ */
+record ClusterDatabase(java.sql.Connection connection) implements Database {
+    /**
+     * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
+     * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
+     * classes can take longer.
+     */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The largest {@code connectTimeout} that the JDBC driver accepts, in seconds. */
+    private static final long CONNECT_SECONDS_MAX = 600;
+
+    /**
+     * The size in bytes up to which a CSV file for the SQL shell's {@code .import} is certain to fit into one
+     * replicated transaction.
+     */
+    private static final long TRANSACTION_BYTES_MAX = 16 << 10;
+
+    /**
+     * Connects to a database.
+     *
+     * @param create whether to create the database if it does not exist
+     */
+    static ClusterDatabase open(AgentCommand command, String name, boolean create) {
+        try {
+            return new ClusterDatabase(source(command, name, create).getConnection());
+        } catch (SQLException e) {
+            AgentException error = SqlErrors.of(e);
+            if (create || !"3D000".equals(e.getSQLState())) {
+                // SQLSTATE 3D000 means "no such database", or an invalid name if create is set
+                throw error;
+            }
+            List<String> names = names(command);
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NO_DATABASE",
+                    "Database " + name + " does not exist.",
+                    (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
+                            + "To create it: node-agent sql --create " + SqlCommand.openArguments(command, name)
+                            + command.global.dataDirOption());
+        }
+    }
+
+    static QuorliteDataSource source(AgentCommand command, String name, boolean create) {
+        AdminClient node = AdminClients.open(command);
+        long connectSeconds = Math.max(
+                1, Math.min(CONNECT_SECONDS_MAX, command.timeout(CALL_TIMEOUT).toSeconds()));
+        Map<String, String> options =
+                Map.of("create", String.valueOf(create), "connectTimeout", String.valueOf(connectSeconds));
+        try {
+            if (node.endpoint() instanceof Endpoint.Local local) {
+                Path socket = local.socket().resolveSibling("etcd.sock");
+                if (Files.exists(socket)) {
+                    return new QuorliteDataSource(
+                            RemoteDatabase.ofThisHost(UnixDomainSocketAddress.of(socket), name, options));
+                }
+            }
+            return new QuorliteDataSource(overTcp(command, node, name, options));
+        } catch (SessionException e) {
+            throw new AgentException(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
+        }
+    }
+
+    private static SessionSource overTcp(
+            AgentCommand command, AdminClient node, String name, Map<String, String> common) throws SessionException {
+        List<String> addresses = node.get("/v1/node", NodeStatus.class, command.timeout(CALL_TIMEOUT))
+                .addresses()
+                .client();
+        Map<String, String> options = new HashMap<>(common);
+        if (addresses.get(0).startsWith("https://")) {
+            ClientCertificate.Files files = ClientCertificate.files(command.global, command.folder());
+            options.put("cacert", files.authority().toString());
+            options.put("cert", files.certificate().toString());
+            options.put("key", files.key().toString());
+        }
+        List<String> hosts = addresses.stream()
+                .map(address -> address.replaceFirst("^https?://", "").replaceFirst("/$", ""))
+                .toList();
+        return Objects.requireNonNull(
+                new RemoteProvider().find(new DatabaseUrl(false, hosts, name, options)),
+                "RemoteProvider must accept every remote database URL");
+    }
+
+    static List<String> names(AgentCommand command) {
+        return AdminClients.open(command)
+                .get(DatabaseRoutes.PATH, DatabaseRoutes.Names.class, command.timeout(CALL_TIMEOUT))
+                .databases();
+    }
+
+    @Override
+    public long transactionBytesMax() {
+        return TRANSACTION_BYTES_MAX;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

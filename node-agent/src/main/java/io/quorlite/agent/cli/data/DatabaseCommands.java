@@ -1,0 +1,240 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.DatabaseRoutes;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.NewFile;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.databases.SqliteFile;
+import io.quorlite.agent.databases.Transfer;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.kvsql.ScratchSpace;
+import io.quorlite.internal.storage.files.DurableFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code sql} subcommands that list, drop, import and export SQL databases. */
+final class DatabaseCommands {
+    private static final Duration CALL = Duration.ofSeconds(60);
+    private static final Duration TRANSFER = Duration.ofHours(6);
+
+    private DatabaseCommands() {}
+
+    @Command(name = "list", description = "Lists the SQL databases.")
+    static final class ListAll extends AgentCommand {
+        @Override
+        public ExitCode execute() {
+            List<String> names = ClusterDatabase.names(this);
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "DatabaseList", new DatabaseRoutes.Names(names));
+            } else {
+                names.forEach(out()::println);
+                if (global.output != OutputForm.QUIET) {
+                    names.stream()
+                            .filter(spec.parent().subcommands()::containsKey)
+                            .forEach(this::sayHowToOpen);
+                }
+            }
+            return ExitCode.OK;
+        }
+
+        /**
+         * Prints how to open a database whose name is also an {@code sql} subcommand. A user who types {@code sql list}
+         * may have meant to open a database called "list".
+         */
+        private void sayHowToOpen(String name) {
+            err().println("To open the database " + name + ":  node-agent sql " + SqlCommand.openArguments(this, name)
+                    + global.dataDirOption());
+            err().flush();
+        }
+    }
+
+    @Command(name = "drop", description = "Deletes an SQL database and all its data, on all nodes.")
+    static final class Drop extends AgentCommand {
+        @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
+        String name = "";
+
+        @Override
+        public ExitCode execute() {
+            AdminClient node = AdminClients.open(this);
+            if (!ClusterDatabase.names(this).contains(name)) {
+                throw new AgentException(ExitCode.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
+            }
+            Confirmation.ask(this, "Delete database " + name + " and all its data?");
+            String left = node.call("DELETE", DatabaseRoutes.pathOf(name), null, timeout(CALL));
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "DatabaseList", Json.read(left, DatabaseRoutes.Names.class));
+            } else if (global.output != OutputForm.QUIET) {
+                out().println("Deleted database " + name + ".");
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Imports a SQLite file into a replicated database, and compares the two table by table."
+                        + " The file is only read and may be in use, but changes made during the import are not"
+                        + " copied."
+            })
+    static final class Import extends AgentCommand {
+        @Parameters(index = "0", paramLabel = "FILE", description = "The SQLite file.")
+        @SuppressWarnings("NullAway.Init") // injected by picocli
+        Path file;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "DATABASE",
+                description = "The name of the target database, which must be new or empty.")
+        String name = "";
+
+        @Override
+        public ExitCode execute() throws IOException {
+            ProgressLines lines = new ProgressLines(this);
+            boolean begun = false;
+            try (SqliteFile source = SqliteFile.open(file, ScratchSpace.ofSqlite(System.getenv())::has);
+                    Transfer transfer =
+                            new Transfer(source, ClusterDatabase.source(this, name, true), new ImportProgress(lines))) {
+                Map<String, Long> tables = transfer.contents();
+                lines.done("source", file + ", " + summary(tables) + ", " + Sizes.format(Files.size(file)));
+                transfer.requireEmpty();
+                begun = true;
+                transfer.copy();
+                lines.done("copied", summary(tables) + " to the database " + name);
+                transfer.compare();
+                lines.done("compared", summary(tables) + ": identical");
+                lines.say(
+                        "To use it:  node-agent sql " + SqlCommand.openArguments(this, name) + global.dataDirOption());
+                lines.result("DatabaseImport", Map.of("database", name, "tables", tables));
+                return ExitCode.OK;
+            } catch (AgentException e) {
+                throw begun ? unfinished(e) : e;
+            } finally {
+                lines.endLine();
+            }
+        }
+
+        /**
+         * Returns the import's error with a hint on how to drop the partly imported database. That database is not
+         * dropped automatically, because other clients may have written to it.
+         */
+        private AgentException unfinished(AgentException cause) {
+            return new AgentException(
+                    cause.exitCode(),
+                    cause.code(),
+                    String.valueOf(cause.getMessage()),
+                    (cause.hint().isEmpty() ? "" : cause.hint() + "\n")
+                            + "The partly imported database was kept. To delete it:  node-agent sql drop " + name
+                            + global.dataDirOption());
+        }
+
+        private static String summary(Map<String, Long> tables) {
+            long rows = tables.values().stream().mapToLong(Long::longValue).sum();
+            return String.format(
+                    Locale.ROOT,
+                    "%d %s, %,d %s",
+                    tables.size(),
+                    tables.size() == 1 ? "table" : "tables",
+                    rows,
+                    rows == 1 ? "row" : "rows");
+        }
+    }
+
+    private record ImportProgress(ProgressLines lines) implements Transfer.Progress {
+        @Override
+        public void copied(String table, long rows) {
+            lines.inProgress("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
+        }
+
+        @Override
+        public void compared(String table, long rows) {
+            lines.inProgress("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
+        }
+    }
+
+    @Command(name = "export", description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
+    static final class Export extends AgentCommand {
+        private static final int BUFFER_BYTES = 64 << 10;
+
+        @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
+        String name = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "FILE",
+                description = "The file to create, or a directory in which to create it.")
+        @SuppressWarnings("NullAway.Init") // injected by picocli
+        Path file;
+
+        @Option(
+                names = "--stale",
+                description =
+                        "Export this node's local replica, even if the node has no quorum or the replica is incomplete.")
+        boolean stale;
+
+        @Override
+        public ExitCode execute() throws IOException {
+            Path target = NewFile.at(file, name + ".db");
+            Path unfinished = target.resolveSibling(target.getFileName() + ".part");
+            ProgressLines lines = new ProgressLines(this);
+            lines.inProgress("copy", "the node is copying the database", 0, 0);
+            try {
+                AdminClients.open(this)
+                        .download(
+                                "POST",
+                                DatabaseRoutes.fileOf(name, stale),
+                                (body, length) -> receive(body, length, unfinished, lines),
+                                timeout(TRANSFER));
+                DurableFile.rename(unfinished, target);
+            } finally {
+                lines.endLine();
+                Files.deleteIfExists(unfinished);
+            }
+            lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);
+            lines.result("DatabaseExport", Map.of("database", name, "file", target.toString()));
+            if (global.output == OutputForm.QUIET) {
+                out().println(target);
+            }
+            return ExitCode.OK;
+        }
+
+        private static void receive(InputStream body, long length, Path file, ProgressLines lines) throws IOException {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            try (OutputStream out = Files.newOutputStream(file)) {
+                for (long received = 0; received < length; ) {
+                    int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
+                    if (read < 0) {
+                        throw new EOFException(
+                                "the database download ended prematurely after " + Sizes.format(received));
+                    }
+                    out.write(buffer, 0, read);
+                    received += read;
+                    lines.inProgress(
+                            "receive",
+                            "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
+                            received,
+                            length);
+                }
+            }
+        }
+    }
+}

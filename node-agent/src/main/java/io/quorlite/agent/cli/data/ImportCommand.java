@@ -1,0 +1,125 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.migration.ClientCredentials;
+import io.quorlite.agent.migration.Contents;
+import io.quorlite.agent.migration.CopyTarget;
+import io.quorlite.agent.migration.EtcdLogin;
+import io.quorlite.agent.migration.KeyComparison;
+import io.quorlite.agent.migration.Source;
+import io.quorlite.agent.migration.Sources;
+import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.memory.HeapLimits;
+import io.quorlite.mvcc.Bytes;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code import}: copies all keys of another store into this empty cluster. */
+@Command(
+        name = "import",
+        description = {
+            "Copies all keys of another store into this cluster, which must be empty, and verifies"
+                    + " the copy. The source can be a running etcd, k8s-dqlite or kine, an etcd snapshot file,"
+                    + " or kine's SQLite file (server/db/state.db in k3s). The source is not changed. Lease"
+                    + " TTLs restart.",
+            "An interrupted import resumes when it is run again. You can import while the API servers"
+                    + " still write to the source, then stop them and import again to copy the remaining" + " changes."
+        })
+public final class ImportCommand extends AgentCommand {
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "SOURCE",
+            description = "The source: https://host:2379, http://host:2379, unix:///path/kine.sock:12379, or a file.")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    String from;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "KEY",
+            description = "Copy only keys with this prefix, such as /registry/.")
+    String prefix = "";
+
+    @Option(names = "--dry-run", description = "Read the source and report what would be copied; change nothing.")
+    boolean dryRun;
+
+    @Option(names = "--source-cacert", paramLabel = "FILE", description = "The CA certificate of the source.")
+    @Nullable Path caCertificate;
+
+    @Option(names = "--source-cert", paramLabel = "FILE", description = "The client certificate for the source.")
+    @Nullable Path certificate;
+
+    @Option(names = "--source-key", paramLabel = "FILE", description = "The private key for --source-cert.")
+    @Nullable Path key;
+
+    @Option(
+            names = "--source-user",
+            paramLabel = "NAME[:PASSWORD]",
+            description = "The user for the source, if it has authentication enabled.")
+    @Nullable String user;
+
+    @Option(
+            names = "--source-password-file",
+            paramLabel = "FILE",
+            description = "A file whose first line is the password of --source-user.")
+    @Nullable Path passwordFile;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        ClientCredentials files = new ClientCredentials(
+                "--source-", caCertificate, certificate, key, EtcdLogin.of("--source-", user, passwordFile));
+        String here = LocalEtcdEndpoint.address(this);
+        Bytes keys = Bytes.utf8(prefix);
+        try (CopyTarget target = CopyTarget.empty(LocalEtcdEndpoint.open(here), keys);
+                Source source = Sources.open(from, keys, files)) {
+            CopySteps steps = new CopySteps(
+                    this,
+                    source,
+                    target,
+                    "import " + from + " " + prefix,
+                    "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR");
+            Contents contents = steps.inspect();
+            requireHeap(contents);
+            steps.noteOmitted("history, revisions, users, roles and compact_rev_key");
+            if (dryRun) {
+                steps.printDryRun("Import");
+                return ExitCode.OK;
+            }
+            KeyComparison comparison = steps.copyAndCompare(contents);
+            steps.report("Import", contents, comparison);
+            printRevisionAdvice(steps, comparison);
+            steps.say("Point kube-apiserver at:  --etcd-servers=" + here);
+            return ExitCode.OK;
+        }
+    }
+
+    private void requireHeap(Contents contents) {
+        IndexMemory index = LocalEtcdEndpoint.status(this).indexMemory();
+        if (index != null && contents.indexBytes() >= index.limitBytes()) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
+                            + " MiB. Nothing was changed.",
+                    "Restart every node with NODE_AGENT_HEAP=" + HeapLimits.heapFor(contents.indexBytes())
+                            + " or more.");
+        }
+    }
+
+    private void printRevisionAdvice(CopySteps steps, KeyComparison comparison) {
+        long behind = steps.warnOfRevisions(
+                comparison, "Alternatively, first raise this cluster's revision above the source's:");
+        if (behind > 0) {
+            long bump = behind + BackupFiles.REVISIONS_SKIPPED;
+            boolean clockSuffices = comparison.revision() < BackupFiles.REVISIONS_SKIPPED;
+            steps.say("    node-agent backup create -f moved.db" + global.dataDirOption());
+            steps.say("    node-agent restore moved.db --yes" + global.dataDirOption()
+                    + (clockSuffices ? "" : " --bump-revision " + bump));
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.kvsql.FileKeys;
+import io.quorlite.agent.kvsql.KeySource;
+import io.quorlite.agent.kvsql.NodeKeys;
+import io.quorlite.agent.kvsql.ScratchSpace;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.internal.storage.directory.DirectoryInUseException;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the source from which {@code sql --kv} reads etcd keys: a running node, a stopped node's data directory, or a
+ * backup. If a temporary copy of the database is needed, its file is deleted as soon as it is open, so the copy
+ * disappears however the command exits.
+ */
+final class KeySources {
+    /** The default timeout of one admin API request for a page of keys. */
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
+
+    private KeySources() {}
+
+    static KeySource ofNode(AgentCommand command, String prefix) throws IOException {
+        AdminClient node = AdminClients.open(command);
+        NodeKeys keys = new NodeKeys(node, prefix, command.timeout(PAGE_TIMEOUT));
+        try {
+            keys.extent();
+            return keys;
+        } catch (AgentException e) {
+            boolean here = e.code().equals("NOT_RUNNING") && command.global.endpoint == null;
+            if (!here || !command.folder().hasData()) {
+                throw e;
+            }
+            throw new AgentException(
+                    e.exitCode(),
+                    e.code(),
+                    String.valueOf(e.getMessage()),
+                    e.hint() + "\nTo read the node's data directory without starting it, add --stopped.");
+        }
+    }
+
+    /**
+     * Copies a stopped node's key-value database and opens the copy. The node cannot start while it is being copied, so
+     * the user must request this with {@code --stopped}.
+     */
+    static KeySource ofDirectory(AgentCommand command, String prefix) throws IOException {
+        if (command.global.endpoint != null) {
+            throw new AgentException(
+                    ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
+        }
+        DataFolder folder = command.folder();
+        String[] log = new String[1];
+        KeySource keys = throughCopy(
+                copyDirectory -> {
+                    try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
+                        stopped.saveRollbackCopy(copyDirectory);
+                        log[0] = unappliedEntriesNote(stopped);
+                    } catch (DirectoryInUseException e) {
+                        throw new AgentException(
+                                ExitCode.CONFLICT,
+                                "IN_USE",
+                                "The node is running, starting or stopping: " + e.getMessage() + ".",
+                                "Omit --stopped to query the running node, or retry after it has stopped.");
+                    }
+                    return copyDirectory.resolve("quorlite.db");
+                },
+                prefix);
+        command.err()
+                .println("The node is not running. Showing the data in " + folder.root() + " up to revision "
+                        + keys.extent().revision() + "; the cluster may have newer data." + log[0]);
+        command.err().flush();
+        return keys;
+    }
+
+    /**
+     * Returns a message that warns of Raft log entries that the stopped node has not applied to its database, or an
+     * empty string if there are none. An unreadable log only changes the message, because the keys can still be read.
+     */
+    private static String unappliedEntriesNote(StoppedDirectory stopped) {
+        try {
+            long entries = stopped.unappliedEntries();
+            return entries == 0
+                    ? ""
+                    : "\nThe node's Raft log has up to " + entries
+                            + " unapplied entries, as is usual after a crash; their changes become visible after the"
+                            + " node starts.";
+        } catch (IOException | RuntimeException e) {
+            return "\nThe node's Raft log may have unapplied entries, but cannot be read: " + e.getMessage();
+        }
+    }
+
+    /**
+     * Opens the keys of a backup.
+     *
+     * @param file a backup, optionally encrypted, or an etcd snapshot
+     */
+    static KeySource ofBackup(Path file, @Nullable Path passphraseFile, String prefix) throws IOException {
+        try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
+            if (EtcdSnapshot.isEtcdSnapshot(decrypted.file())) {
+                return throughCopy(
+                        copyDirectory -> {
+                            Path backup = copyDirectory.resolve("snapshot.db");
+                            var unused = EtcdSnapshot.toBackup(decrypted.file(), backup);
+                            return backup;
+                        },
+                        prefix);
+            }
+            var unused = BackupFiles.read(decrypted.file()); // rejects a file that is not a backup or is truncated
+            return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
+        } catch (DamagedBackupException e) {
+            throw BackupCommand.corrupt(file, e);
+        }
+    }
+
+    private interface Copy {
+        /**
+         * Copies or converts a key-value database into {@code directory}, and returns the path of the new file.
+         *
+         * @param directory an empty, private temporary directory
+         */
+        Path into(Path directory) throws IOException;
+    }
+
+    private static KeySource throughCopy(Copy copy, String prefix) throws IOException {
+        ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
+        scratchSpace.require();
+        try (CopyDirectory directory = CopyDirectory.in(scratchSpace.directory())) {
+            return FileKeys.open(copy.into(directory.path()), KeyText.parse(prefix));
+        }
+    }
+}

@@ -1,0 +1,355 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.routes.RestoreRoute;
+import io.quorlite.agent.cli.cluster.RecoverCommand;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.lifecycle.ConfigOptions;
+import io.quorlite.agent.cli.lifecycle.NodeHeap;
+import io.quorlite.agent.cli.lifecycle.NodeStart;
+import io.quorlite.agent.cli.lifecycle.OldData;
+import io.quorlite.agent.cli.lifecycle.RestoredFolder;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.Peers;
+import io.quorlite.backup.Backup;
+import io.quorlite.backup.BackupFacts;
+import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.backup.RestoreOptions;
+import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.RestoreRevision;
+import io.quorlite.internal.storage.directory.StoppedDirectory;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.replication.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code restore}: loads a backup into the running cluster, or creates a new cluster from it. */
+@Command(
+        name = "restore",
+        description = {
+            "Restores the cluster's data from a backup. Writes made after the backup are lost; a copy"
+                    + " of the previous data is kept.",
+            "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
+            "If the node is stopped, it becomes the only member of a new cluster and is started; the"
+                    + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
+                    + " yet, they are chosen as for 'init'."
+        })
+public final class RestoreCommand extends AgentCommand {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Parameters(paramLabel = "FILE", description = "The backup file, from 'backup create' or 'etcdctl snapshot save'.")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    Path file;
+
+    @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+    boolean dryRun;
+
+    @Option(names = "--other-cluster", description = "Accept another cluster's backup in a running cluster.")
+    boolean otherCluster;
+
+    @Option(
+            names = "--without-unreachable",
+            description =
+                    "Restore a running cluster although a node does not respond. That node loads the data when it returns.")
+    boolean withoutUnreachable;
+
+    @Option(
+            names = "--before-finalize",
+            description =
+                    "Restore a running cluster whose upgrade from 0.1 is not finalized. The cluster cannot roll back afterwards.")
+    boolean beforeFinalize;
+
+    @Option(
+            names = "--others-running",
+            description =
+                    "Restore a stopped node although other members of its cluster still run. They continue as the old cluster.")
+    boolean othersRunning;
+
+    @Option(
+            names = "--force",
+            description = "Apply --other-cluster, --without-unreachable, --before-finalize and --others-running."
+                    + " A restore that would make a node crash is always refused.")
+    boolean force;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description = "Continue at the backup's revision plus N (default: at least a billion higher, derived"
+                    + " from the current time).")
+    @Nullable Long bumpRevision;
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description = "Decrypt the backup with the passphrase in the first line of this file.")
+    @Nullable Path passphraseFile;
+
+    @Mixin
+    final ConfigOptions options = new ConfigOptions();
+
+    /** The backup, decrypted if necessary. */
+    @SuppressWarnings("NullAway.Init") // set by execute() before any use
+    private DecryptedFile decrypted;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        if (bumpRevision != null && bumpRevision < 1) {
+            throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
+        }
+        try (DecryptedFile opened = DecryptedFile.of(file, passphraseFile)) {
+            decrypted = opened;
+            return restore();
+        }
+    }
+
+    private long bump() {
+        return bumpRevision == null ? 0 : bumpRevision;
+    }
+
+    private ExitCode restore() throws Exception {
+        DataFolder folder = folder();
+        if (global.endpoint != null) {
+            return restoreRunning(folder);
+        }
+        folder.requireAccess();
+        if (new BackgroundProcess(folder).process().isPresent()) {
+            return restoreRunning(folder);
+        }
+        if (!dryRun) {
+            // finish an interrupted restore first, because the code below reads the node's configuration
+            RestoredFolder.finishReplacing(folder);
+        }
+        VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file()) : null;
+        BackupFacts facts;
+        StoreContents contents;
+        try {
+            facts = BackupFiles.facts(decrypted.file());
+            contents = StoreContents.of(decrypted.file());
+        } catch (DamagedBackupException e) {
+            throw BackupCommand.corrupt(file, e);
+        } catch (StorageException e) {
+            throw BackupCommand.corrupt(file, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
+        }
+        NodeHeap.requireFits(folder, facts.indexBytes());
+        RestoredFolder restored = RestoredFolder.of(folder, given(folder));
+        long oldRevision = oldRevision(folder);
+        List<Member> others = others(folder);
+        long revision = firstRevision(facts, oldRevision);
+        List<String> changes = RestoreChanges.ofStopped(oldContents(folder), contents);
+        if (!force && !othersRunning) {
+            requireStopped(others);
+        }
+        ProgressLines progress = new ProgressLines(this);
+        if (verified != null) {
+            printDryRun(progress, revision, verified, restored, others, changes);
+            return ExitCode.OK;
+        }
+        changes.forEach(progress::say);
+        if (restored.replacesData()) {
+            Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + file + "?");
+        }
+        Path aside = make(progress, restored, oldRevision);
+        if (aside != null) {
+            progress.done("old data", "moved to " + aside);
+        }
+        NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
+        progress.done("node " + status.name() + " started", "revision " + status.revision());
+        report(progress, folder, status, others, aside);
+        return ExitCode.OK;
+    }
+
+    private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
+        // throws if options such as --name were given: a restore cannot change a node's settings
+        var unused = given(folder);
+        return new ClusterRestore(this, file, decrypted.file())
+                .run(
+                        dryRun,
+                        new RestoreOptions(
+                                force || otherCluster, force || withoutUnreachable, force || beforeFinalize, bump()));
+    }
+
+    private long firstRevision(BackupFacts backup, long oldRevision) {
+        try {
+            return new RestoreRevision(Instant.now(), bump())
+                    .ofNewCluster(backup.revision(), Instant.ofEpochSecond(backup.createdSeconds()), oldRevision);
+        } catch (IllegalArgumentException e) {
+            throw RestoreRoute.invalidBump(e);
+        }
+    }
+
+    /**
+     * Reads the users, roles and SQL database names of the stopped node's data, which the restore will replace. The
+     * result is empty if the node has no data or its data cannot be read.
+     */
+    private static StoreContents oldContents(DataFolder folder) {
+        if (!folder.hasData()) {
+            return StoreContents.of(List.of());
+        }
+        try (StoppedDirectory old = StoppedDirectory.open(folder.root())) {
+            return StoreContents.of(Objects.requireNonNullElse(old.records(), List.of()));
+        } catch (IOException | RuntimeException e) {
+            return StoreContents.of(List.of());
+        }
+    }
+
+    private Map<Key, String> given(DataFolder folder) {
+        Map<Key, String> given = options.given(this);
+        given.remove(Key.DATA_DIR);
+        if (folder.isInitialised() && !given.isEmpty()) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "A restore cannot change the settings of the node in " + folder.root() + ": omit "
+                            + given.keySet().iterator().next().option()
+                            + ", or first reset the node with node-agent reset" + global.dataDirOption());
+        }
+        return given;
+    }
+
+    /**
+     * Returns the revision of the stopped node's data, which the restore will replace, or 0 if the node has no data or
+     * its data cannot be read.
+     */
+    private static long oldRevision(DataFolder folder) {
+        if (!folder.hasData()) {
+            return 0;
+        }
+        try (StoppedDirectory old = StoppedDirectory.open(folder.root())) {
+            return old.revision();
+        } catch (IOException | RuntimeException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * Returns the other members of the cluster to which the stopped node belonged before the restore. If the node's
+     * data is unreadable, which may be the reason for the restore, they are read from its {@code peers} file.
+     */
+    private static List<Member> others(DataFolder folder) {
+        if (!folder.hasData()) {
+            return List.of();
+        }
+        try {
+            LogPosition old = QuorumLoss.inspect(folder.root());
+            return old.members().stream()
+                    .filter(member -> member.id() != old.memberId())
+                    .toList();
+        } catch (IOException | RuntimeException e) {
+            return Peers.lastKnown(folder);
+        }
+    }
+
+    /**
+     * Refuses to restore a stopped node if another member of its old cluster is running, because the old and the new
+     * cluster would then both accept writes.
+     */
+    private void requireStopped(List<Member> others) {
+        for (Member other : others) {
+            if (RecoverCommand.listens(other.peerAddress())) {
+                throw new AgentException(
+                        ExitCode.REFUSED_UNSAFE,
+                        "CLUSTER_RUNS",
+                        "Refused: " + other.name() + " at "
+                                + other.peerAddress().host()
+                                + " is still running, and would continue as the old cluster.",
+                        "Stop it first: " + Suggestion.on(other.name(), "stop") + ". To override: --others-running");
+            }
+        }
+    }
+
+    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long oldRevision) throws IOException {
+        AtomicReference<Backup> backup = new AtomicReference<>();
+        try {
+            Path aside = restored.make(settings -> {
+                backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), oldRevision, bump()));
+                // delete the decrypted backup now: it may be inside the directory that is about to be moved aside
+                decrypted.close();
+            });
+            progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
+            return aside;
+        } catch (DamagedBackupException e) {
+            throw BackupCommand.corrupt(file, e);
+        }
+    }
+
+    private void printDryRun(
+            ProgressLines progress,
+            long revision,
+            VerifiedFile backup,
+            RestoredFolder restored,
+            List<Member> others,
+            List<String> changes) {
+        NodeSettings settings = restored.settings();
+
+        progress.done("backup is whole", "backup verified", backup.content());
+        progress.say("Would "
+                + (restored.replacesData() ? "move " + restored.folder().root() + " aside, " : "") + "make "
+                + settings.name() + " the only member of a new cluster with its data in "
+                + restored.folder().root() + ", and start it at about revision " + revision
+                + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
+        changes.forEach(progress::say);
+        others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
+        progress.say("Nothing was changed.");
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("type", "result");
+        result.put("dryRun", true);
+        result.put("name", settings.name());
+        result.put("revision", Long.toString(revision));
+        result.put("movesDataAside", restored.replacesData());
+        result.put("changes", changes);
+        progress.result("Restoration", result);
+    }
+
+    private void report(
+            ProgressLines progress, DataFolder folder, NodeStatus status, List<Member> others, @Nullable Path aside) {
+        String id = StatusTable.shortId(status.clusterId());
+        progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node"
+                + global.dataDirOption() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
+        if (!others.isEmpty()) {
+            progress.say("The old cluster's other members must not start with their old data: a quorum of them"
+                    + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
+                    + Suggestion.on("each of them", "reset --yes"));
+        }
+        progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
+        if (aside != null) {
+            progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
+                    + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
+        }
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("type", "result");
+        result.put("dryRun", false);
+        result.put("clusterId", status.clusterId());
+        result.put("name", status.name());
+        result.put("revision", String.valueOf(status.revision()));
+        result.put("movedTo", aside == null ? "" : aside.toString());
+        progress.result("Restoration", result);
+        if (global.output == OutputForm.QUIET) {
+            out().println(id);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.GroupCommand;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.ConfigFiles;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.NodeSettings;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code config}: shows, validates and changes a node's configuration files. The node need not be running. */
+@Command(
+        name = "config",
+        description = "Shows, validates and changes the node's settings.",
+        subcommands = {
+            ConfigCommand.Show.class,
+            ConfigCommand.Validate.class,
+            ConfigSetCommand.class,
+            ConfigCommand.Default.class
+        })
+public final class ConfigCommand extends GroupCommand {
+    static Configuration load(AgentCommand command, ConfigOptions options) {
+        return options.load(
+                command,
+                new DataFolder(options.dataDirectory(command, command.folder().root())));
+    }
+
+    @Command(name = "show", description = "Shows every setting.")
+    static final class Show extends AgentCommand {
+        @Mixin
+        final ConfigOptions options = new ConfigOptions();
+
+        @Option(names = "--origin", description = "Also show where each value comes from.")
+        boolean origin;
+
+        @Override
+        public ExitCode execute() {
+            Configuration configuration = load(this, options);
+            if (global.output == OutputForm.JSON || (origin && global.output.isMachine())) {
+                Map<String, Object> all = new LinkedHashMap<>();
+                for (Key key : Key.values()) {
+                    all.put(key.path(), origin ? configuration.get(key) : configuration.text(key));
+                }
+                Output.machine(out(), global.output, "Configuration", Map.of("settings", all));
+                return ExitCode.OK;
+            }
+            if (!origin) {
+                Map<Key, String> values = new EnumMap<>(Key.class);
+                for (Key key : Key.values()) {
+                    if (key != Key.DATA_DIR || !configuration.text(key).isEmpty()) {
+                        values.put(key, configuration.text(key));
+                    }
+                }
+                out().print(ConfigFiles.write(values));
+                return ExitCode.OK;
+            }
+            TextTable table = new TextTable("KEY", "VALUE", "ORIGIN");
+            for (Key key : Key.values()) {
+                table.row(
+                        key.path(),
+                        configuration.text(key),
+                        configuration.get(key).origin());
+            }
+            out().print(table);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "validate", description = "Validates the settings. Exits with 2 if they are invalid.")
+    static final class Validate extends AgentCommand {
+        @Mixin
+        final ConfigOptions options = new ConfigOptions();
+
+        @Override
+        public ExitCode execute() {
+            DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
+            if (options.config != null && !java.nio.file.Files.exists(options.config)) {
+                throw new AgentException(ExitCode.USAGE, "configuration file " + options.config + " does not exist");
+            }
+            NodeSettings.of(load(this, options), folder.root(), "", "");
+            if (global.output.isMachine()) {
+                Output.machine(
+                        out(),
+                        global.output,
+                        "ConfigurationCheck",
+                        Map.of("file", options.file(folder).toString(), "problems", 0));
+            } else {
+                out().println(options.file(folder) + ": no problems found");
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "default",
+            description =
+                    "Prints the default settings with their descriptions, as a template for a configuration file.")
+    static final class Default extends AgentCommand {
+        @Override
+        public ExitCode execute() {
+            if (global.output == OutputForm.JSON) {
+                Map<String, Object> all = new LinkedHashMap<>();
+                for (Key key : Key.values()) {
+                    all.put(key.path(), key.defaultValue());
+                }
+                Output.machine(out(), global.output, "Configuration", Map.of("settings", all));
+            } else {
+                out().print(ConfigFiles.template());
+            }
+            return ExitCode.OK;
+        }
+    }
+}

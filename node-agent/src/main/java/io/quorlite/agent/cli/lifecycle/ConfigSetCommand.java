@@ -1,0 +1,148 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.routes.RunningConfiguration.Change;
+import io.quorlite.agent.admin.routes.RunningConfiguration.State;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.ConfigFiles;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.http.Json;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code config set}: writes settings to {@code config.d/90-set.yaml}. A running node then applies those settings that
+ * need no restart.
+ */
+@Command(
+        name = "set",
+        description = {
+            "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file."
+                    + " A running node applies log.level, log.format, storage.*, compaction.* and backup.*"
+                    + " immediately. Other settings need a restart, or are rejected if they are fixed.",
+            "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
+        })
+public final class ConfigSetCommand extends AgentCommand {
+    /** The settings that cannot be changed after {@code init} or {@code join} has created the node. */
+    private static final Set<Key> FIXED = Set.of(Key.API_VERSION, Key.NAME, Key.DATA_DIR, Key.TLS_MODE);
+
+    /**
+     * The settings that {@code config set} rejects because they apply to the whole cluster: {@code init} stores them in
+     * the replicated cluster metadata.
+     */
+    private static final Set<Key> CLUSTER_WIDE = Set.of(Key.VOTERS, Key.STANDBYS);
+
+    private static final Duration CALL = Duration.ofSeconds(30);
+
+    @Mixin
+    final ConfigFile options = new ConfigFile();
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "KEY=VALUE",
+            description = "The settings to change, such as log.level=debug. 'config default' lists all keys.")
+    List<String> assignments = new ArrayList<>();
+
+    /** The node's response to a configuration reload. */
+    record Reply(List<Change> changes) {}
+
+    record Setting(String key, String value, String state) {}
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = folder();
+        Path file = options.config == null ? folder.config() : options.config;
+        Map<Key, String> wanted = parsed();
+        Configuration next = Configuration.load(wanted, Map.of(), file);
+        NodeSettings.of(next, folder.root(), "", "");
+        ConfigFiles.set(file, wanted);
+        Map<Key, String> states =
+                new BackgroundProcess(folder).process().isPresent() ? running(folder, wanted) : stopped(wanted);
+        show(wanted, states, ConfigFiles.dropInOfSet(file));
+        return ExitCode.OK;
+    }
+
+    private Map<Key, String> parsed() {
+        Map<Key, String> wanted = new EnumMap<>(Key.class);
+        for (String assignment : assignments) {
+            int equals = assignment.indexOf('=');
+            if (equals <= 0) {
+                throw new AgentException(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
+            }
+            Key key = ConfigFiles.key(assignment.substring(0, equals).strip());
+            if (FIXED.contains(key)) {
+                throw new AgentException(
+                        ExitCode.USAGE, key.path() + " is fixed by init or join and cannot be changed");
+            }
+            if (CLUSTER_WIDE.contains(key)) {
+                throw new AgentException(
+                        ExitCode.USAGE,
+                        key.path()
+                                + " is a cluster-wide setting that the first node stores at init; config set cannot change it");
+            }
+            wanted.put(key, assignment.substring(equals + 1).strip());
+        }
+        return wanted;
+    }
+
+    private static Map<Key, String> stopped(Map<Key, String> wanted) {
+        Map<Key, String> states = new EnumMap<>(Key.class);
+        wanted.keySet().forEach(key -> states.put(key, "from the next start"));
+        return states;
+    }
+
+    private Map<Key, String> running(DataFolder folder, Map<Key, String> wanted) {
+        AdminClient node = AdminClients.local(this);
+        Reply reply = Json.read(node.call("POST", "/v1/config/reload", null, timeout(CALL)), Reply.class);
+        Map<Key, String> states = new EnumMap<>(Key.class);
+        for (Key key : wanted.keySet()) {
+            Change change = reply.changes().stream()
+                    .filter(one -> one.key().equals(key.path()))
+                    .findFirst()
+                    .orElse(null);
+            if (change == null) {
+                states.put(
+                        key,
+                        "unchanged: the node already has this value, or an option or environment variable overrides it");
+            } else if (change.state() == State.APPLIED) {
+                states.put(key, "applied");
+            } else {
+                states.put(key, "needs restart: node-agent restart --data-dir " + folder.root());
+            }
+        }
+        return states;
+    }
+
+    private void show(Map<Key, String> wanted, Map<Key, String> states, Path dropIn) {
+        List<Setting> settings = new ArrayList<>();
+        wanted.forEach((key, value) -> settings.add(new Setting(key.path(), value, states.getOrDefault(key, ""))));
+        if (global.output.isMachine()) {
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put("file", dropIn.toString());
+            result.put("settings", settings);
+            Output.machine(out(), global.output, "ConfigurationChange", result);
+        } else if (global.output != OutputForm.QUIET) {
+            settings.forEach(setting -> out().println(String.format(
+                    Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), setting.state())));
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.client.AdminClient;
+import io.quorlite.agent.admin.client.Endpoint;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.ClientCertificate;
+import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.error.Suggestion;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.JoinTicket;
+import io.quorlite.internal.raft.snapshot.SnapshotProgress;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second half of {@code join}, after the cluster has admitted the new node: starts the node, waits until it has a
+ * role (such as voter), and rolls the join back on failure. Not thread-safe.
+ */
+final class JoiningNode {
+    private static final long POLL_MILLIS = 150;
+    private static final Duration CALL = Duration.ofSeconds(5);
+    private static final Duration STOP = Duration.ofSeconds(20);
+    private static final Duration SETTLING = Duration.ofSeconds(5);
+
+    private final AgentCommand command;
+    private final DataFolder folder;
+    private final ProgressLines progress;
+    private final long deadlineNanos;
+    private final BackgroundProcess background;
+    private final AdminClient admin;
+    private @Nullable NodeStart started;
+    private long copyingSinceNanos;
+
+    JoiningNode(AgentCommand command, DataFolder folder, ProgressLines progress, long deadlineNanos) {
+        this.command = command;
+        this.folder = folder;
+        this.progress = progress;
+        this.deadlineNanos = deadlineNanos;
+        this.background = new BackgroundProcess(folder);
+        this.admin = new AdminClient(new Endpoint.Local(folder.adminSocket()), null);
+    }
+
+    void start() throws IOException, InterruptedException {
+        if (background.process().isPresent()) {
+            return; // an earlier join command already started the node
+        }
+        started = new NodeStart(folder).begin();
+        started.awaitReady(false, left());
+    }
+
+    private Duration left() {
+        return Duration.ofNanos(Math.max(1_000_000_000, deadlineNanos - System.nanoTime()));
+    }
+
+    /**
+     * Waits until the cluster has assigned the joining node a role and, if {@code serving} is set, the node serves
+     * requests.
+     *
+     * @param contact the member to ask for this node's removal if the join fails, or null if none is known
+     */
+    void await(boolean serving, @Nullable PeerAddress contact, long startNanos)
+            throws IOException, InterruptedException {
+        Thread detached = new Thread(this::sayDetached, "detached");
+        Runtime.getRuntime().addShutdownHook(detached);
+        try {
+            awaitRole(serving, contact, startNanos);
+        } finally {
+            removeHook(detached);
+        }
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return; // the JVM is already shutting down
+        }
+    }
+
+    /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */
+    private void sayDetached() {
+        progress.endLine();
+        command.err()
+                .println(
+                        "The node continues to join in the background. Check the progress: node-agent status --data-dir "
+                                + folder.root() + "; to wait for it again, repeat the join command");
+        command.err().flush();
+    }
+
+    private void awaitRole(boolean serving, @Nullable PeerAddress contact, long startNanos)
+            throws IOException, InterruptedException {
+        boolean everServed = false;
+        while (System.nanoTime() < deadlineNanos) {
+            requireAlive(contact);
+            // Check readiness before reading the status. The check does a linearizable read, after which the node has
+            // applied all earlier commits, including the one that assigns its role.
+            boolean serves = serves();
+            everServed |= serves;
+            ClusterStatus cluster = clusterStatus();
+            MemberStatus self = cluster == null ? null : self(cluster);
+            if (cluster != null && self != null && !self.role().equals("joining") && (serving ? serves : everServed)) {
+                double seconds = (System.nanoTime() - startNanos) / 1e9;
+                joined(settled(cluster), self, seconds);
+                return;
+            }
+            show(cluster, self);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        rollBack(contact, "the node did not become a full member before the timeout");
+    }
+
+    private void requireAlive(@Nullable PeerAddress contact) throws IOException, InterruptedException {
+        Optional<String> end = started == null ? Optional.empty() : started.lastLogLine();
+        if (end.isPresent()) {
+            rollBack(contact, "the node exited: " + end.get());
+        }
+    }
+
+    private @Nullable ClusterStatus clusterStatus() {
+        try {
+            return admin.get("/v1/status", ClusterStatus.class, CALL);
+        } catch (AgentException e) {
+            return null; // the node is still starting
+        }
+    }
+
+    private boolean serves() {
+        try {
+            return admin.get("/v1/node", NodeStatus.class, CALL).ready();
+        } catch (AgentException e) {
+            return false; // the node is still starting
+        }
+    }
+
+    private @Nullable MemberStatus self(ClusterStatus cluster) throws IOException {
+        String id = JoinTicket.read(folder).map(JoinTicket::memberId).orElse("");
+        return cluster.members().stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void show(@Nullable ClusterStatus cluster, @Nullable MemberStatus self) throws IOException {
+        SnapshotProgress snapshot = SnapshotProgress.in(folder.root().resolve("staging"));
+        if (cluster == null || self == null || snapshot.bytes() > 0) {
+            if (snapshot.bytes() > 0) {
+                progress.inProgress(
+                        "snapshot",
+                        copying(snapshot.bytes(), snapshot.totalBytes()),
+                        snapshot.bytes(),
+                        snapshot.totalBytes());
+            } else {
+                progress.inProgress("waiting", "waiting for the cluster's data", 0, 0);
+            }
+            return;
+        }
+        long lag = self.lagEntries() == null ? 0 : self.lagEntries();
+        progress.inProgress(
+                "catch-up",
+                lag > 0
+                        ? "catching up, " + lag + " log entries behind"
+                        : "caught up, waiting for the cluster to assign a role",
+                0,
+                lag);
+    }
+
+    private String copying(long staged, long total) {
+        long now = System.nanoTime();
+        copyingSinceNanos = copyingSinceNanos == 0 ? now : copyingSinceNanos;
+        double seconds = (now - copyingSinceNanos) / 1e9;
+        String text = "copying data " + Sizes.format(staged) + " / " + Sizes.format(total) + "  " + 100 * staged / total
+                + " %";
+        return seconds < 1 ? text : text + "  ETA " + Math.round(seconds * (total - staged) / staged) + " s";
+    }
+
+    /**
+     * Returns the cluster status to report after the join. Polls briefly until all voters respond, so that a
+     * momentarily busy voter does not make the reported fault tolerance too low.
+     */
+    private ClusterStatus settled(ClusterStatus first) throws InterruptedException {
+        ClusterStatus cluster = first;
+        long endNanos = Math.min(deadlineNanos, System.nanoTime() + SETTLING.toNanos());
+        while (cluster.faultTolerance() < (cluster.quorum().voters() - 1) / 2 && System.nanoTime() < endNanos) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            ClusterStatus next = clusterStatus();
+            cluster = next == null ? cluster : next;
+        }
+        return cluster;
+    }
+
+    private void joined(ClusterStatus cluster, MemberStatus self, double seconds) throws IOException {
+        JoinTicket.delete(folder);
+        progress.done("caught up, " + (self.isVoter() ? "promoted to voter" : "made a " + self.role()), "");
+        String availability = cluster.ha()
+                ? "HA: yes (tolerates " + cluster.faultTolerance()
+                        + (cluster.faultTolerance() == 1 ? " failure)" : " failures)")
+                : "HA: no (" + StatusTable.whyNotHighlyAvailable(cluster) + "). "
+                        + StatusTable.availabilityAdvice(cluster, folder.root());
+        progress.say(String.format(
+                Locale.ROOT,
+                "%s joined cluster %s in %.1f s.  %s",
+                self.name(),
+                StatusTable.shortId(cluster.clusterId()),
+                seconds,
+                availability));
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("type", "result");
+        result.put("clusterId", cluster.clusterId());
+        result.put("name", self.name());
+        result.put("id", self.id());
+        result.put("role", self.role());
+        result.put("ha", cluster.ha());
+        result.put("faultTolerance", cluster.faultTolerance());
+        result.put("seconds", String.format(Locale.ROOT, "%.1f", seconds));
+        progress.result("NewMember", result);
+    }
+
+    /**
+     * Rolls back a failed join and throws: removes the node from the cluster, stops it and moves its data aside. If the
+     * removal cannot be confirmed, the node may be a voter, so it keeps running with its data.
+     */
+    private void rollBack(@Nullable PeerAddress contact, String why) throws IOException, InterruptedException {
+        progress.endLine();
+        String id = JoinTicket.read(folder).map(JoinTicket::memberId).orElse("");
+        boolean removed = removeFromCluster(contact, id);
+        if (!removed) {
+            throw new AgentException(
+                    ExitCode.TIMEOUT,
+                    "OUTCOME_UNKNOWN",
+                    "The join did not complete (" + why
+                            + "), and the request to roll it back failed. The cluster rolls it back automatically"
+                            + " unless this node still completes it.",
+                    "Check the membership: " + Suggestion.on("a member", "status")
+                            + ". To resume the join, run the same command again. The node's log: " + folder.log());
+        }
+        Optional<ProcessHandle> running = background.process();
+        if (running.isPresent()) {
+            background.stop(running.get(), STOP, () -> {});
+        }
+        Path aside = OldData.moveAside(folder);
+        throw new AgentException(
+                ExitCode.TIMEOUT,
+                "JOIN_FAILED",
+                "The join failed: " + why + ". The cluster has removed the node, and the token can be reused.",
+                "The node's data and log were moved to " + aside);
+    }
+
+    private boolean removeFromCluster(@Nullable PeerAddress contact, String id) {
+        try {
+            if (contact == null) {
+                admin.call("DELETE", "/v1/members/" + id, null, CALL);
+            } else {
+                SSLContext tls = ClientCertificate.node(folder);
+                new AdminClient(new Endpoint.Remote(contact), tls).call("DELETE", "/v1/members/" + id, null, CALL);
+            }
+            return true;
+        } catch (AgentException e) {
+            return e.code().equals("NOT_FOUND"); // the member has already been removed
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.RunLineParser;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.logging.AgentLogging;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.node.RunningNode;
+import io.quorlite.agent.sysinfo.Finding;
+import io.quorlite.agent.sysinfo.HostChecks;
+import io.quorlite.agent.sysinfo.Port;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parsed arguments and the implementation of the {@code run} command. Both picocli and the lightweight
+ * {@link RunLineParser} create it.
+ *
+ * @param dataDirectory the data directory from the command line or the environment, or null if neither sets it
+ */
+public record NodeRun(
+        @Nullable Path dataDirectory, SettingsSource settings, String initialCluster, String initialClusterToken) {
+    public static final String INITIAL_CLUSTER_TOKEN = "quorlite-cluster";
+
+    /**
+     * Runs the node and blocks until it stops.
+     *
+     * @param warnings the destination of configuration warnings, or null to suppress them
+     */
+    public ExitCode execute(PrintWriter out, @Nullable PrintWriter warnings) throws Exception {
+        Path directory = settings.dataDirectory(dataDirectory, DataFolder.RUN_DEFAULT);
+        DataFolder folder = new DataFolder(directory);
+        RestoredFolder.finishReplacing(folder);
+        folder.requireNotOfEtcd();
+        Configuration configuration = settings.load(folder, warnings);
+        AgentLogging.setFormat(configuration);
+        if (configuration.isSecured() && !folder.isInitialised()) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "No node found in " + directory + ". Create one: node-agent init, or node-agent join <token>");
+        }
+        NodeSettings node = node(configuration, directory);
+        requireFree(node);
+        return RunningNode.run(
+                node,
+                configuration,
+                () -> {
+                    Configuration again = settings.load(folder, warnings);
+                    node(again, directory); // throws if the reloaded configuration is invalid
+                    return again;
+                },
+                out);
+    }
+
+    private NodeSettings node(Configuration configuration, Path directory) {
+        return NodeSettings.of(configuration, directory, initialCluster, initialClusterToken);
+    }
+
+    /**
+     * Checks that the node's ports are free, before the node opens its data. If a port is in use, the error suggests a
+     * remedy and has an exit code after which a process supervisor retries the start.
+     */
+    private static void requireFree(NodeSettings node) {
+        for (Port port : NodeSetup.ports(node)) {
+            boolean used = port.option().equals(Key.LISTEN_CLIENT.option())
+                    || node.secured()
+                    || (port.option().equals(Key.LISTEN_PEER.option())
+                            && !node.peers().isEmpty());
+            if (!used) {
+                continue;
+            }
+            Finding finding = HostChecks.port(port);
+            if (finding.verdict() == Finding.Verdict.REJECT) {
+                throw new AgentException(
+                        ExitCode.INTERNAL_ERROR,
+                        "PORT",
+                        "The node did not start: " + finding.name() + " is " + finding.value() + ".",
+                        finding.advice());
+            }
+        }
+    }
+}

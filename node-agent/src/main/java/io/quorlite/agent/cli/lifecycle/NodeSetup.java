@@ -1,0 +1,283 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.config.ConfigFiles;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.pki.IpLiteral;
+import io.quorlite.agent.pki.LeafCertificates;
+import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.agent.sysinfo.Finding;
+import io.quorlite.agent.sysinfo.Finding.Verdict;
+import io.quorlite.agent.sysinfo.HostChecks;
+import io.quorlite.agent.sysinfo.Port;
+import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.replication.PeerAddress;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The setup that {@code init} and {@code join} share: chooses a new node's name and addresses and writes its
+ * configuration file.
+ */
+public final class NodeSetup {
+    private static final int NAME_LENGTH = 64;
+
+    private final DataFolder folder;
+    private final Map<Key, String> settings = new EnumMap<>(Key.class);
+    private String addressWarning = "";
+
+    private NodeSetup(DataFolder folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Chooses a new node's name and addresses. Values from the command line are used first; defaults come from existing
+     * data in the directory and from the host's name and network interfaces.
+     *
+     * @param given the settings from the command line
+     */
+    public static NodeSetup of(DataFolder folder, Map<Key, String> given) throws IOException {
+        NodeSetup setup = new NodeSetup(folder);
+        setup.settings.putAll(given);
+        setup.settings.remove(Key.DATA_DIR);
+        setup.settings.put(Key.API_VERSION, Configuration.API_VERSION);
+        setup.settings.put(Key.TLS_MODE, "auto");
+        setup.chooseAddresses();
+        setup.chooseName();
+        return setup;
+    }
+
+    private void chooseAddresses() throws IOException {
+        String advertise = settings.get(Key.ADVERTISE_HOST);
+        String host = advertise == null || advertise.isBlank() ? hostAddress() : advertise;
+        // with an explicit --listen-peer, assume port forwarding and do not warn about the advertised address
+        boolean forwarded = settings.containsKey(Key.LISTEN_PEER);
+        if (!host.startsWith("[") && host.chars().filter(c -> c == ':').count() == 1) {
+            PeerAddress address = PeerAddress.parse(host); // the port in --advertise host:port is the Raft peer port
+            host = address.host();
+            settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listenHost(host), address.port()).toString());
+        }
+        host = host.replace("[", "").replace("]", "");
+        requireAddress(host);
+        addressWarning = forwarded ? "" : addressWarning(host);
+        settings.put(Key.ADVERTISE_HOST, host);
+        String listen = listenHost(host);
+        settings.putIfAbsent(Key.LISTEN_CLIENT, new PeerAddress(listen, NodeSettings.CLIENT_PORT).toString());
+        settings.putIfAbsent(Key.LISTEN_PEER, new PeerAddress(listen, NodeSettings.PEER_PORT).toString());
+        settings.putIfAbsent(Key.LISTEN_ADMIN, new PeerAddress(listen, NodeSettings.ADMIN_PORT).toString());
+    }
+
+    /**
+     * Throws if the advertised address is neither an IP address nor a host name. This is checked before any file is
+     * created, because peers connect to the address, and certificates and join tokens contain it.
+     */
+    private static void requireAddress(String host) throws IOException {
+        boolean name = IpLiteral.parse(host).isEmpty();
+        if (name && (host.matches("[0-9.]+") || !isHostName(host))) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "ADVERTISE",
+                    "--advertise: '" + host + "' is neither an IP address nor a host name.",
+                    "Specify an address at which other nodes can reach this host, such as --advertise "
+                            + hostAddress());
+        }
+    }
+
+    /**
+     * Returns a warning if the advertised address does not resolve or does not belong to this host, otherwise an empty
+     * string. This is not an error, because the host may be behind NAT or its DNS record may not exist yet.
+     */
+    private static String addressWarning(String host) throws IOException {
+        String problem;
+        try {
+            for (InetAddress address : InetAddress.getAllByName(host)) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return "";
+                }
+            }
+            problem = host + " is not an address of this host";
+        } catch (UnknownHostException e) {
+            problem = "cannot resolve " + host;
+        }
+        return "--advertise: " + problem
+                + ". Other nodes can reach this node only if that address is forwarded to it. A local"
+                + " address of this host is " + hostAddress() + ".";
+    }
+
+    /** Warns, before anything is created, if peers may be unable to reach the advertised address. */
+    void confirmAddress(AgentCommand command) {
+        if (!addressWarning.isEmpty()) {
+            Confirmation.warn(command, addressWarning, "Continue with the advertised address?");
+        }
+    }
+
+    private static boolean isHostName(String host) {
+        try {
+            return !LeafCertificates.canonicalHost(host).isEmpty();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns the listen address for an advertised host. A local IP address is used as is, so that several nodes can
+     * share a machine. A host name or a non-local IP address gives {@code 0.0.0.0}.
+     */
+    private static String listenHost(String host) throws IOException {
+        boolean literal = IpLiteral.parse(host).isPresent();
+        if (literal) {
+            InetAddress address = InetAddress.getByName(host);
+            if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                return host;
+            }
+        }
+        return "0.0.0.0";
+    }
+
+    /**
+     * Returns the first address of an active interface that is neither loopback nor link-local, preferring IPv4. Falls
+     * back to 127.0.0.1.
+     */
+    private static String hostAddress() throws IOException {
+        return NetworkInterface.networkInterfaces()
+                .filter(NodeSetup::isUp)
+                .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .min(Comparator.comparingInt(address -> address instanceof Inet4Address ? 0 : 1))
+                .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
+                .orElse("127.0.0.1");
+    }
+
+    private static boolean isUp(NetworkInterface network) {
+        try {
+            return network.isUp() && !network.isLoopback();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void chooseName() throws IOException {
+        String stored = storedName();
+        String given = settings.get(Key.NAME);
+        if (stored != null && given != null && !stored.equals(given)) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "The data in " + folder.root() + " belongs to a node named " + stored
+                            + "; omit --name, or use --name " + stored);
+        }
+        String name = stored != null ? stored : given != null ? given : defaultName(host());
+        LeafIdentity.requireName(stored != null ? "the data in " + folder.root() : "--name", name);
+        settings.put(Key.NAME, name);
+    }
+
+    /** Returns the node name that is stored in the data directory's {@code identity} file, or null if there is none. */
+    private @Nullable String storedName() throws IOException {
+        var identity = folder.root().resolve("identity");
+        if (!Files.exists(identity)) {
+            return null;
+        }
+        return Files.readAllLines(identity).stream()
+                .filter(line -> line.startsWith("name "))
+                .map(line -> line.substring("name ".length()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns the default node name: the machine's short host name. If the advertised {@code host} is a loopback
+     * address, several nodes may share the machine, so the name uses the last octet instead: {@code n12} for
+     * 127.0.0.12.
+     */
+    static String defaultName(String host) throws IOException {
+        if (host.startsWith("127.")) {
+            return "n" + host.substring(host.lastIndexOf('.') + 1);
+        }
+        try {
+            String name = InetAddress.getLocalHost().getHostName().replaceFirst("\\..*", "");
+            return name.substring(0, Math.min(NAME_LENGTH, name.length())).replaceAll("[^A-Za-z0-9_-]", "-");
+        } catch (IOException e) {
+            return host.replace(':', '-');
+        }
+    }
+
+    String name() {
+        return settings.getOrDefault(Key.NAME, "");
+    }
+
+    String host() {
+        return settings.getOrDefault(Key.ADVERTISE_HOST, "");
+    }
+
+    void put(Key key, String text) {
+        settings.put(key, text);
+    }
+
+    /** Returns the validated settings with which the node would start. */
+    public NodeSettings node() {
+        Configuration configuration = Configuration.load(settings, Map.of(), folder.config());
+        return NodeSettings.of(configuration, folder.root(), "", "quorlite-cluster");
+    }
+
+    /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
+    static List<Port> ports(NodeSettings node) {
+        return List.of(
+                new Port(Key.LISTEN_CLIENT.option(), node.listenClient().get(0)),
+                new Port(Key.LISTEN_PEER.option(), node.listenPeer()),
+                new Port(Key.LISTEN_ADMIN.option(), node.listenAdmin()));
+    }
+
+    /**
+     * Runs the preflight checks of this host, such as whether the node's ports are free, and returns their results.
+     *
+     * @throws AgentException if a check fails
+     */
+    public List<Finding> checkHost() throws IOException {
+        NodeSettings node = node();
+        // if an interrupted join has already started the node, that node occupies the ports
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
+        List<Port> ports = runs ? List.of() : ports(node);
+        List<Finding> findings = HostChecks.beforeStart(folder.root(), ports).run();
+        List<Finding> rejected = findings.stream()
+                .filter(finding -> finding.verdict() == Verdict.REJECT)
+                .toList();
+        if (!rejected.isEmpty()) {
+            Finding first = rejected.get(0);
+            throw new AgentException(
+                    ExitCode.PREFLIGHT,
+                    "PREFLIGHT",
+                    "This host failed a preflight check: " + first.name() + " " + first.value()
+                            + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")")
+                            + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
+                    "Show all checks: node-agent sysinfo --data-dir " + folder.root());
+        }
+        return findings;
+    }
+
+    /**
+     * Creates the data directory with mode 0750 and writes the configuration file, which marks the directory as
+     * initialized.
+     */
+    public void write() throws IOException {
+        Files.createDirectories(folder.root());
+        Files.setPosixFilePermissions(folder.root(), PosixFilePermissions.fromString("rwxr-x---"));
+        DurableFile.replace(folder.config(), ConfigFiles.write(settings));
+    }
+}

@@ -1,0 +1,215 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.JoinTicket;
+import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.internal.storage.directory.DirectoryLock;
+import io.quorlite.internal.storage.files.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a previous node's data in a data directory, and moves it aside for {@code join}, {@code reset} and
+ * {@code restore}. The data is never deleted, and is moved only if the user requests it.
+ */
+public final class OldData {
+    private OldData() {}
+
+    /**
+     * Returns whether the data directory contains files of an interrupted {@code join}. The next {@code join} resumes
+     * from them instead of rejecting them as a previous node's data.
+     */
+    static boolean isUnfinishedJoin(DataFolder folder) throws IOException {
+        return JoinTicket.read(folder).isPresent() || Files.exists(folder.pki().resolve("join.key"));
+    }
+
+    /**
+     * Throws if the data directory already contains a node, unless that node's {@code join} is unfinished.
+     *
+     * @param clusterId the cluster that this node is to join, or 0 if unknown
+     */
+    static void requireNone(DataFolder folder, long clusterId) throws IOException {
+        if ((folder.hasData() || folder.isInitialised()) && !isUnfinishedJoin(folder)) {
+            boolean member = folder.isInitialised()
+                    && !Files.exists(folder.removedMarker())
+                    && folder.clusterId().equals(Optional.of(LeafIdentity.hex(clusterId)));
+            if (member) {
+                throw new AgentException(
+                        ExitCode.CONFLICT,
+                        "MEMBER",
+                        "The node in " + folder.root() + " is already a member of that cluster.",
+                        "Start it: node-agent start");
+            }
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "DATA_PRESENT",
+                    "Refused to join: the data directory contains data of cluster " + cluster(folder)
+                            + ". Use --reset to move it to " + folder.root()
+                            + (InPlaceMove.isNeeded(folder.root()) ? "/" : ".") + "old-<timestamp>",
+                    "");
+        }
+    }
+
+    /**
+     * Checks that no node process is using the data directory.
+     *
+     * @throws AgentException if a node is running, unless that node is still joining and {@code reset} is false
+     */
+    static void requireStopped(DataFolder folder, boolean reset) throws IOException {
+        boolean running = new BackgroundProcess(folder).process().isPresent();
+        if (running && (reset || !isUnfinishedJoin(folder))) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "RUNS",
+                    "A node is running in " + folder.root() + ".",
+                    "Stop it first: node-agent stop --data-dir " + folder.root());
+        }
+    }
+
+    /**
+     * Returns the staging directory in which {@code join --reset} prepares the new node while the old node's data is
+     * still in the data directory.
+     */
+    public static DataFolder stagingFolder(DataFolder folder) throws IOException {
+        return stagingFolder(folder, ".joining");
+    }
+
+    /**
+     * Returns the staging directory in which a replacement for the data directory is built, on the same file system. It
+     * is a sibling whose name ends in {@code suffix}, or a subdirectory if the data directory cannot be renamed.
+     */
+    static DataFolder stagingFolder(DataFolder folder, String suffix) throws IOException {
+        Path root = folder.root();
+        return new DataFolder(
+                InPlaceMove.isNeeded(root) ? root.resolve(suffix) : root.resolveSibling(root.getFileName() + suffix));
+    }
+
+    /**
+     * Returns whether the data directory has anything to move aside. A directory that cannot be renamed, such as a
+     * mount point, counts only if it contains a node's files, because it could be an unrelated disk.
+     */
+    static boolean exists(DataFolder folder) throws IOException {
+        if (!InPlaceMove.isNeeded(folder.root())) {
+            return Files.exists(folder.root());
+        }
+        return folder.hasData()
+                || Files.exists(folder.removedMarker())
+                || isUnfinishedJoin(folder)
+                || folder.isInitialised();
+    }
+
+    /**
+     * Finishes an interrupted {@link InPlaceMove}, the file-by-file replacement of a data directory that cannot be
+     * renamed. Does nothing if there is none.
+     */
+    static void finishInPlace(DataFolder folder) throws IOException {
+        if (InPlaceMove.isInterrupted(folder.root())) {
+            try (DirectoryLock directoryLock = lock(folder)) {
+                InPlaceMove.finish(folder.root());
+            }
+        }
+    }
+
+    /**
+     * Moves the data directory aside, renames the staging directory {@code made} to take its path, and returns the old
+     * data's new location. If that second rename fails, the old directory is moved back.
+     */
+    public static Path replace(DataFolder folder, DataFolder staging) throws IOException {
+        if (InPlaceMove.isNeeded(folder.root())) {
+            return moveInPlace(folder, staging.root());
+        }
+        Path aside = moveAside(folder);
+        try {
+            DurableFile.rename(staging.root(), folder.root());
+            return aside;
+        } catch (IOException e) {
+            if (Files.notExists(folder.root())) {
+                DurableFile.rename(aside, folder.root());
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Completes a {@code join --reset} that crashed after it moved the old data directory aside, by renaming the
+     * staging directory to the data directory's path. Does nothing otherwise.
+     */
+    static void finishReplacing(DataFolder folder) throws IOException {
+        DataFolder staging = stagingFolder(folder);
+        if (Files.notExists(folder.root()) && JoinTicket.read(staging).isPresent()) {
+            Files.move(staging.root(), folder.root(), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    /**
+     * Returns the shell command with which the user can move the old data from {@code aside} back to the data
+     * directory.
+     */
+    public static String undoCommand(DataFolder folder, Path aside) {
+        return "mv " + SuggestedCommands.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
+                + SuggestedCommands.quoted(folder.root().toString());
+    }
+
+    /**
+     * Moves the data directory to a timestamped backup location and returns that location. Takes the directory's file
+     * lock first, so the move fails if any process uses the directory, even one without a PID file.
+     */
+    static Path moveAside(DataFolder folder) throws IOException {
+        if (InPlaceMove.isNeeded(folder.root())) {
+            return moveInPlace(folder, null);
+        }
+        Path aside = unused(folder.root().resolveSibling(folder.root().getFileName() + ".old-"));
+        try (DirectoryLock directoryLock = lock(folder)) {
+            return Files.move(folder.root(), aside, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new AgentException(
+                    ExitCode.INTERNAL_ERROR,
+                    "NOT_MOVED",
+                    folder.root() + " cannot be moved to " + aside + ": " + e.getMessage(),
+                    "Move its contents away by hand.");
+        }
+    }
+
+    private static Path moveInPlace(DataFolder folder, @Nullable Path staging) throws IOException {
+        Path aside = unused(folder.root().resolve("old-"));
+        try (DirectoryLock directoryLock = lock(folder)) {
+            InPlaceMove.run(folder.root(), aside, staging);
+        }
+        return aside;
+    }
+
+    /** Returns a path that does not exist yet: {@code prefix} followed by a timestamp and, if needed, a counter. */
+    private static Path unused(Path prefix) {
+        String name = prefix + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
+        Path path = Path.of(name);
+        for (int number = 2; Files.exists(path); number++) {
+            path = Path.of(name + "-" + number);
+        }
+        return path;
+    }
+
+    private static DirectoryLock lock(DataFolder folder) {
+        try {
+            return DirectoryLock.take(folder.root());
+        } catch (IOException e) {
+            throw new AgentException(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
+        }
+    }
+
+    /** Returns the abbreviated ID of the cluster whose data is in {@code folder}, or "unknown". */
+    private static String cluster(DataFolder folder) throws IOException {
+        return folder.clusterId().map(StatusTable::shortId).orElse("unknown");
+    }
+}

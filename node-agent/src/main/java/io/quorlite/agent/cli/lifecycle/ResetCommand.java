@@ -1,0 +1,96 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.cli.common.AdminClients;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.Confirmation;
+import io.quorlite.agent.cli.common.SuggestedCommands;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.BackgroundProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code reset}: removes the node from this host. Its data is moved aside, not deleted. */
+@Command(
+        name = "reset",
+        description =
+                "Stops this node and moves its data directory aside, so that init or join can start from scratch.")
+public final class ResetCommand extends AgentCommand {
+    private static final Duration CALL = Duration.ofSeconds(10);
+    private static final Duration STOP = Duration.ofSeconds(60);
+
+    @Option(names = "--force", description = "Proceed even if the node is still a member of a multi-node cluster.")
+    boolean force;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = folder();
+        folder.requireAccess();
+        OldData.finishInPlace(folder);
+        if (!OldData.exists(folder)) {
+            out().println((Files.exists(folder.root())
+                            ? "nothing to reset: no node found in "
+                            : "nothing to reset: no such directory: ")
+                    + folder.root());
+            return ExitCode.OK;
+        }
+        BackgroundProcess background = new BackgroundProcess(folder);
+        Optional<ProcessHandle> running = background.process();
+        if (running.isPresent() && !force) {
+            requireSingleNode();
+        }
+        Confirmation.ask(this, "Stop the node in " + folder.root() + " and move its data aside?");
+        if (running.isPresent() && !background.stop(running.get(), timeout(STOP), () -> {})) {
+            throw new AgentException(
+                    ExitCode.TIMEOUT,
+                    "The node (process " + running.get().pid() + ") did not stop before the timeout.");
+        }
+        Path aside = OldData.moveAside(folder);
+        if (global.output.isMachine()) {
+            Output.machine(out(), global.output, "Reset", Map.of("movedTo", aside.toString()));
+        } else if (global.output == OutputForm.QUIET) {
+            out().println(aside);
+        } else {
+            out().println("Moved the node's data to " + aside + ".");
+            out().println("To restore it: " + OldData.undoCommand(folder, aside));
+            out().println("To delete it permanently: rm -r " + SuggestedCommands.quoted(aside.toString()));
+        }
+        return ExitCode.OK;
+    }
+
+    /**
+     * Throws if the running node's cluster has other members, or if that cannot be checked. A reset does not remove the
+     * node from the membership, so the cluster would be left with a dead member.
+     */
+    private void requireSingleNode() {
+        ClusterStatus cluster;
+        try {
+            cluster = AdminClients.local(this).get("/v1/status", ClusterStatus.class, CALL);
+        } catch (AgentException e) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "MEMBER",
+                    "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage()
+                            + ". Stop it first: node-agent stop" + global.dataDirOption() + ". To override: --force",
+                    "");
+        }
+        if (cluster.members().size() > 1) {
+            throw new AgentException(
+                    ExitCode.REFUSED_UNSAFE,
+                    "MEMBER",
+                    "Refused: this node is one of " + cluster.members().size()
+                            + " members, and a reset would not remove it from the cluster. Leave the cluster first:"
+                            + " node-agent leave" + global.dataDirOption() + ". To override: --force",
+                    "");
+        }
+    }
+}

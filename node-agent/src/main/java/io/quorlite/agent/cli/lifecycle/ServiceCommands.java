@@ -1,0 +1,194 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.service.InstalledService;
+import io.quorlite.agent.service.InstalledService.InitSystem;
+import io.quorlite.agent.service.ServiceFile;
+import io.quorlite.agent.service.ServiceProgram;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code install} and {@code uninstall}: manage the node's systemd or OpenRC service. */
+public final class ServiceCommands {
+    private ServiceCommands() {}
+
+    @Command(name = "install", description = "Installs the node as a systemd or OpenRC service that starts at boot.")
+    public static final class Install extends AgentCommand {
+        @Option(
+                names = "--dry-run",
+                description = "Show the service file and the commands that would be run; change nothing.")
+        boolean dryRun;
+
+        @Option(
+                names = "--init-system",
+                paramLabel = "KIND",
+                description = "The init system: systemd or openrc (default: detected from this host).")
+        @Nullable InitSystem initSystem;
+
+        @Option(
+                names = "--user",
+                paramLabel = "NAME",
+                description =
+                        "The user that the service runs as (default: the data directory's owner, otherwise node-agent).")
+        @Nullable String user;
+
+        @Option(
+                names = "--program",
+                paramLabel = "FILE",
+                description = "The executable that the service starts, such as a symlink to the newest version"
+                        + " (default: this executable).")
+        @Nullable Path program;
+
+        @Override
+        public ExitCode execute() throws Exception {
+            DataFolder folder = folder();
+            InitSystem kind = initSystem == null ? InstalledService.initSystem() : initSystem;
+            if (kind == InitSystem.NONE) {
+                throw new AgentException(
+                        ExitCode.USAGE,
+                        "NO_INIT_SYSTEM",
+                        "This host runs neither systemd nor OpenRC.",
+                        "Configure your process supervisor to run: node-agent run --data-dir " + folder.root()
+                                + "; or preview the service file: node-agent install --dry-run --init-system systemd");
+            }
+            ServiceProgram own = ServiceProgram.ofThisProcess();
+            ServiceProgram started = program == null ? own : own.named(program);
+            ServiceFile file = kind == InitSystem.SYSTEMD
+                    ? ServiceFile.systemd(folder, started, account(folder))
+                    : ServiceFile.openRc(folder, started, account(folder));
+            started.volatilePath(folder)
+                    .ifPresent(
+                            path -> err().println(
+                                            "Note: " + path
+                                                    + " will not survive a reboot, but the service needs it. Move it to a persistent directory."));
+            if (!dryRun) {
+                install(file);
+            }
+            if (global.output.isMachine()) {
+                Output.machine(out(), global.output, "Service", described(file));
+                return ExitCode.OK;
+            }
+            if (dryRun) {
+                out().println("# " + file.path());
+                out().print(file.content());
+                file.enable().forEach(command -> out().println("# then: " + String.join(" ", command)));
+                return ExitCode.OK;
+            }
+            out().println("installed " + file.path() + "; the service starts at boot. Start it now: node-agent start"
+                    + (global.dataDirectory == null ? "" : " --data-dir " + folder.root()));
+            return ExitCode.OK;
+        }
+
+        private Map<String, Object> described(ServiceFile file) {
+            Map<String, Object> described = new LinkedHashMap<>();
+            described.put("name", file.name());
+            described.put("path", file.path().toString());
+            described.put("content", file.content());
+            described.put("commands", file.enable());
+            described.put("installed", !dryRun);
+            return described;
+        }
+
+        private void install(ServiceFile file) throws Exception {
+            if (!System.getProperty("user.name").equals("root")) {
+                throw new AgentException(
+                        ExitCode.USAGE,
+                        "Installing a service requires root. To preview the service file, add --dry-run.");
+            }
+            requireAccount(account(folder()));
+            if (Files.exists(file.path()) && !ServiceFile.isOf(folder(), Files.readString(file.path()))) {
+                throw new AgentException(
+                        ExitCode.CONFLICT,
+                        "SERVICE",
+                        file.path() + " already exists and belongs to another data directory.",
+                        "Remove that file, or rename this data directory.");
+            }
+            Files.writeString(file.path(), file.content());
+            if (file.executable()) {
+                Files.setPosixFilePermissions(file.path(), PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+            for (List<String> command : file.enable()) {
+                InstalledService.run(command);
+            }
+        }
+
+        private static void requireAccount(String account) throws Exception {
+            try {
+                InstalledService.run(List.of("id", "-u", account));
+            } catch (AgentException e) {
+                throw new AgentException(
+                        ExitCode.USAGE,
+                        "NO_ACCOUNT",
+                        "Cannot run the service as user " + account + ": the user does not exist.",
+                        "Create the user: useradd --system --shell /usr/sbin/nologin " + account
+                                + "; or choose another with --user");
+            }
+        }
+
+        private String account(DataFolder folder) throws Exception {
+            if (user != null) {
+                return user;
+            }
+            Path root = folder.root();
+            return Files.exists(root) ? Files.getOwner(root).getName() : "node-agent";
+        }
+    }
+
+    @Command(name = "uninstall", description = "Stops and uninstalls the node's service. The data directory is kept.")
+    public static final class Uninstall extends AgentCommand {
+        @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+        boolean dryRun;
+
+        @Override
+        public ExitCode execute() throws Exception {
+            Optional<InstalledService> service = InstalledService.of(folder());
+            if (global.output.isMachine()) {
+                boolean removed = service.isPresent() && !dryRun;
+                if (removed) {
+                    remove(service.get());
+                }
+                Output.machine(
+                        out(),
+                        global.output,
+                        "Service",
+                        Map.of("name", service.map(InstalledService::name).orElse(""), "removed", removed));
+                return ExitCode.OK;
+            }
+            if (service.isEmpty()) {
+                out().println("no service is installed for " + folder().root());
+                return ExitCode.OK;
+            }
+            if (dryRun) {
+                service.get().disable().forEach(command -> out().println(String.join(" ", command)));
+                if (!service.get().packaged()) {
+                    out().println("rm " + service.get().file());
+                }
+            } else {
+                remove(service.get());
+                out().println("uninstalled " + service.get().name() + "; the data remains in " + folder().root());
+            }
+            return ExitCode.OK;
+        }
+
+        private static void remove(InstalledService service) throws Exception {
+            for (List<String> command : service.disable()) {
+                InstalledService.run(command);
+            }
+            if (!service.packaged()) {
+                Files.deleteIfExists(service.file());
+            }
+        }
+    }
+}

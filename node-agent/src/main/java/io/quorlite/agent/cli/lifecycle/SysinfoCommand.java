@@ -1,0 +1,42 @@
+package io.quorlite.agent.cli.lifecycle;
+
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.FindingLines;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.NodeSettings;
+import io.quorlite.agent.sysinfo.Finding;
+import io.quorlite.agent.sysinfo.Finding.Verdict;
+import io.quorlite.agent.sysinfo.HostChecks;
+import io.quorlite.agent.sysinfo.Port;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "sysinfo",
+        description = "Checks whether this host is suitable for a node. Exits with 12 on warnings, and with 13"
+                + " if a check fails.")
+public final class SysinfoCommand extends AgentCommand {
+    @Mixin
+    final ConfigOptions options = new ConfigOptions();
+
+    @Option(names = "--force", description = "Report an unsuitable file system as a warning instead of a failure.")
+    boolean force;
+
+    @Override
+    public ExitCode execute() throws Exception {
+        DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
+        NodeSettings node = NodeSettings.of(options.load(this, folder), folder.root(), "", "");
+        boolean runs = new BackgroundProcess(folder).process().isPresent();
+        List<Port> ports = runs ? List.of() : NodeSetup.ports(node);
+        List<Finding> findings = new HostChecks(folder.root(), ports, force).run();
+        FindingLines.show(this, "HostReport", findings);
+        if (HostChecks.count(findings, Verdict.REJECT) > 0) {
+            return ExitCode.PREFLIGHT;
+        }
+        return HostChecks.count(findings, Verdict.WARN) > 0 ? ExitCode.DEGRADED : ExitCode.OK;
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorlite.agent.cli.output;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A text table whose columns are as wide as their widest cell and separated by two spaces. The last column wraps at the
+ * terminal width. Not thread-safe.
+ */
+public final class TextTable {
+    public static final int WIDTH = 80;
+    /**
+     * The minimum width, in characters, to which the last column is wrapped. If less space is left, the text overflows
+     * the line instead, which is easier to read.
+     */
+    private static final int LAST_WIDTH_MIN = 20;
+
+    private final List<String[]> rows = new ArrayList<>();
+
+    public TextTable(String... titles) {
+        rows.add(titles);
+    }
+
+    public TextTable row(String... cells) {
+        rows.add(cells);
+        return this;
+    }
+
+    @Override
+    public String toString() {
+        int last = rows.get(0).length - 1;
+        int[] widths = new int[last];
+        int indent = 0;
+        for (int i = 0; i < last; i++) {
+            for (String[] row : rows) {
+                widths[i] = Math.max(widths[i], row[i].length());
+            }
+            indent += widths[i] + 2;
+        }
+        StringBuilder text = new StringBuilder();
+        for (String[] row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int i = 0; i < last; i++) {
+                line.append(row[i]).append(" ".repeat(widths[i] - row[i].length() + 2));
+            }
+            line.append(String.join("\n" + " ".repeat(indent), parts(row[last], WIDTH - indent)));
+            text.append(line.toString().stripTrailing()).append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Splits a table cell's text at spaces into lines of at most {@code width} characters, as far as possible. */
+    private static List<String> parts(String cell, int width) {
+        List<String> parts = new ArrayList<>();
+        String rest = cell;
+        while (width >= LAST_WIDTH_MIN && rest.length() > width && rest.lastIndexOf(' ', width) > 0) {
+            int blank = rest.lastIndexOf(' ', width);
+            parts.add(rest.substring(0, blank));
+            rest = rest.substring(blank + 1);
+        }
+        parts.add(rest);
+        return parts;
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorlite.agent.migration;
+
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.internal.backup.EtcdSnapshot;
+import io.quorlite.mvcc.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * Opens the source that {@code import --from} names: an etcd-compatible endpoint, an etcd snapshot or kine's SQLite
+ * file. A file's type is detected from its content, not its name. Stateless.
+ */
+public final class Sources {
+    private static final byte[] SQLITE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
+
+    private static final String FORMS = "The source must be a running etcd, kine or k8s-dqlite (https://host:2379,"
+            + " unix:///path/kine.sock:12379), an etcd snapshot file, or kine's SQLite file.";
+
+    private Sources() {}
+
+    /**
+     * Opens a source.
+     *
+     * @param from an endpoint URL or a file path
+     * @param prefix the prefix of the keys to read; empty for all keys
+     * @throws AgentException if {@code from} is not a supported source
+     */
+    public static Source open(String from, Bytes prefix, ClientCredentials files) throws IOException {
+        if (EtcdConnection.isAddress(from)) {
+            return new EtcdSource(EtcdConnection.open(from, files), prefix);
+        }
+        Path file = Path.of(from);
+        if (!Files.isRegularFile(file)) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NO_SOURCE",
+                    Files.isDirectory(file)
+                            ? from
+                                    + " is a directory. To read a data directory, give the endpoint of the server that uses it."
+                            : "There is no file " + from + ".",
+                    FORMS);
+        }
+        byte[] head;
+        try (InputStream in = Files.newInputStream(file)) {
+            head = in.readNBytes(SQLITE.length);
+        }
+        if (Arrays.equals(head, SQLITE) && KineFile.isKineFile(file)) {
+            return new KineFile(file, prefix);
+        }
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
+            return new EtcdFile(file, prefix);
+        }
+        throw new AgentException(
+                ExitCode.USAGE,
+                "UNKNOWN_FILE",
+                from + " is neither an etcd snapshot file nor kine's SQLite file.",
+                "If it is a Quorlite backup, restore it instead: node-agent restore " + from);
+    }
+}

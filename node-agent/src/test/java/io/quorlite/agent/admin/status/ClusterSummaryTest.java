@@ -1,0 +1,470 @@
+package io.quorlite.agent.admin.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.agent.admin.api.ClusterStatus;
+import io.quorlite.agent.admin.api.MemberStatus;
+import io.quorlite.agent.admin.api.NodeRecord;
+import io.quorlite.agent.admin.api.NodeStatus;
+import io.quorlite.agent.admin.api.SqlQuotaUsage;
+import io.quorlite.agent.admin.status.ClusterSummary.KnownMember;
+import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
+import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.datastore.IndexMemory;
+import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.replication.Member;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.roles.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the members' responses are aggregated into the cluster's status. */
+class ClusterSummaryTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+    private static final String ENDS = NOW.plus(Duration.ofDays(365)).toString();
+
+    private final List<KnownMember> known = new ArrayList<>();
+    private final Map<Long, MemberResponse> answers = new HashMap<>();
+    private final List<NodeStatus.Progress> progress = new ArrayList<>();
+
+    private NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
+    private @Nullable SqlQuotaUsage sqlRoom;
+    private List<String> alarms = List.of();
+    private long damaged;
+    private @Nullable IndexMemory index;
+
+    private void member(long id, boolean learner, MemberAttributes attributes) {
+        Member member = new Member(id, "n" + id, new PeerAddress("10.0.0.1" + id, 2380), learner);
+        known.add(new KnownMember(
+                member, attributes, new NodeRecord("n" + id, "10.0.0.1" + id + ":2382", "1.4.0"), id == damaged));
+    }
+
+    private void voters(int count) {
+        for (long id = 1; id <= count; id++) {
+            member(id, false, MemberAttributes.NONE);
+        }
+    }
+
+    private NodeStatus status(long id, long leaderId, long applied, String end) {
+        return new NodeStatus(
+                "node-agent/v1",
+                NodeStatus.KIND,
+                "c1f277aa00000000",
+                hex(id),
+                "n" + id,
+                "1.4.0",
+                4711,
+                id == leaderId ? "leader" : "follower",
+                leaderId != 0,
+                leaderId == 0 ? null : hex(leaderId),
+                7,
+                48_213,
+                1,
+                1_000,
+                applied,
+                1_000,
+                1_200_000_000L,
+                1_100_000_000L,
+                8_000_000_000L,
+                alarms,
+                end,
+                new NodeStatus.Addresses(List.of(), "", null),
+                id == leaderId ? progress : List.of(),
+                disk,
+                null,
+                sqlRoom,
+                index);
+    }
+
+    private static String hex(long id) {
+        return NodeRecord.hex(id);
+    }
+
+    private void heard(long id, @Nullable Long silentMillis) {
+        progress.add(new NodeStatus.Progress(hex(id), 990, silentMillis, false));
+    }
+
+    private ClusterStatus summary(long local, long leaderId) {
+        return ClusterSummary.of(status(local, leaderId, 1_000, ENDS), known, answers, NOW);
+    }
+
+    @Test
+    void reportsFullDiskAsDegradedAndLowSpaceAsWarning() {
+        voters(3);
+        heard(2, 10L);
+        heard(3, 10L);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        disk = new NodeStatus.Disk("full", 60L << 20, 100L << 30);
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        disk = new NodeStatus.Disk("scarce", 1L << 30, 100L << 30);
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
+
+        ClusterStatus status = summary(1, 1);
+
+        assertThat(status.degraded())
+                .startsWith("the disk of n2 is full: that node accepts only reads, and writes that free space.");
+        assertThat(status.members().get(1).message()).isEqualTo("its disk is full (62.9 MB free)");
+        assertThat(status.warnings())
+                .containsExactly(new ClusterStatus.Warning(
+                        "W-DISK",
+                        "n3 is low on disk space: 1.1 GB free of 107 GB. Writes are rejected when the disk is full."));
+    }
+
+    @Test
+    void warnsOfNearlyUsedOrInconsistentSqlQuota() {
+        voters(3);
+        sqlRoom = new SqlQuotaUsage(950_000_000, 1_000_000_000);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
+            assertThat(warning.code()).isEqualTo("W-SQL-QUOTA");
+            assertThat(warning.text()).startsWith("SQL databases use 950 MB of their quota of 1.0 GB.");
+        });
+
+        sqlRoom = new SqlQuotaUsage(100_000_000, 1_000_000_000);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        sqlRoom = null;
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
+        assertThat(summary(1, 1).warnings()).singleElement().satisfies(warning -> {
+            assertThat(warning.code()).isEqualTo("W-SQL-QUOTAS");
+            assertThat(warning.text()).contains("the leader's quota applies: n1 1.0 GB, n2 1.0 GB, n3 none.");
+        });
+        assertThat(summary(1, 1).sqlRoom()).isEqualTo(new SqlQuotaUsage(100_000_000, 1_000_000_000));
+    }
+
+    @Test
+    void reportsCorruptionWithItsRemedy() {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        alarms = List.of("CORRUPT rebuilding");
+        answers.put(3L, MemberResponse.of(status(3, 1, 900, ENDS)));
+        alarms = List.of();
+
+        ClusterStatus status = summary(1, 1);
+
+        assertThat(status.degraded())
+                .isEqualTo("n3: its data is corrupt and is being replaced by a snapshot from another node; it votes but"
+                        + " serves no requests");
+        assertThat(status.faultTolerance()).isZero();
+
+        known.remove(2);
+        known.remove(1);
+        answers.clear();
+        alarms = List.of("CORRUPT");
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        assertThat(summary(1, 1).degraded()).endsWith("Restore a backup: node-agent restore FILE");
+    }
+
+    @Test
+    void corruptMemberWithoutAdminApiIsReportedAsRebuilding() {
+        damaged = 3;
+        voters(3);
+        heard(3, 10L);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
+
+        assertThat(summary(1, 1).degraded()).startsWith("n3: its data is corrupt");
+    }
+
+    @Test
+    void threeHealthyVotersTolerateOneFailure() {
+        voters(3);
+        for (long id = 1; id <= 3; id++) {
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000 - id, ENDS)));
+        }
+
+        ClusterStatus cluster = summary(2, 1);
+
+        assertThat(cluster.ha()).isTrue();
+        assertThat(cluster.faultTolerance()).isEqualTo(1);
+        assertThat(cluster.quorum()).isEqualTo(new ClusterStatus.Quorum(3, 3, 2));
+        assertThat(cluster.leader()).isEqualTo("n1");
+        assertThat(cluster.degraded()).isNull();
+        assertThat(cluster.members()).extracting(MemberStatus::lagEntries).containsExactly(1L, 2L, 3L);
+        assertThat(cluster.members().get(0).message()).isEqualTo("Healthy with 2 known peers");
+    }
+
+    @Test
+    void downVoterDegradesClusterAndSuggestsRemedy() {
+        voters(3);
+        heard(3, 4_000L);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
+
+        ClusterStatus cluster = summary(1, 1);
+
+        assertThat(cluster.ha()).isFalse();
+        assertThat(cluster.degraded())
+                .isEqualTo("losing one more node stops writes. Start n3, or remove and replace the failed node:"
+                        + " node-agent remove-node n3");
+        assertThat(cluster.members().get(2).state()).isEqualTo("down");
+        assertThat(cluster.members().get(2).downMillis()).isEqualTo(4_000L);
+        assertThat(cluster.members().get(2).lagEntries())
+                .as("what the leader knows")
+                .isEqualTo(10L);
+        assertThat(cluster.members().get(2).message()).isEqualTo("not reachable: connection refused");
+    }
+
+    @Test
+    void listsUnreachableVotersWithoutQuorum() {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 0, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.failed("timeout"));
+        answers.put(3L, MemberResponse.failed("TLS: expired certificate"));
+
+        assertThat(summary(1, 0).ha()).isFalse();
+        assertThat(summary(1, 0).faultTolerance()).isZero();
+        assertThat(summary(1, 0).degraded())
+                .isEqualTo("No leader: 1 of 3 voters reachable (n1). Not reachable: n2 (timeout), n3 (TLS: expired"
+                        + " certificate).");
+    }
+
+    @Test
+    void faultToleranceDependsOnReachableVoters() {
+        voters(5);
+        for (long id = 1; id <= 5; id++) {
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
+        }
+        assertThat(summary(1, 1).faultTolerance()).isEqualTo(2);
+
+        answers.put(5L, MemberResponse.failed("connection refused"));
+        assertThat(summary(1, 1).faultTolerance()).isEqualTo(1);
+        assertThat(summary(1, 1).ha()).isTrue();
+
+        answers.put(4L, MemberResponse.failed("timeout"));
+        assertThat(summary(1, 1).faultTolerance()).isZero();
+        assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void faultToleranceIsZeroWithoutLeader() {
+        voters(3);
+        for (long id = 1; id <= 3; id++) {
+            answers.put(id, MemberResponse.of(status(id, 0, 1_000, ENDS)));
+        }
+
+        assertThat(summary(1, 0).ha()).isFalse();
+        assertThat(summary(1, 0).faultTolerance()).isZero();
+    }
+
+    @Test
+    void voterReceivingSnapshotAddsNoFaultTolerance() {
+        voters(3);
+        progress.add(new NodeStatus.Progress(hex(3), 0, 10L, true));
+        for (long id = 1; id <= 3; id++) {
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
+        }
+
+        assertThat(summary(1, 1).faultTolerance()).isZero();
+    }
+
+    @Test
+    void voterWithoutLeaderAddsNoFaultTolerance() {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.of(status(3, 0, 1_000, ENDS)));
+
+        assertThat(summary(1, 1).faultTolerance()).isZero();
+    }
+
+    @Test
+    void warnsThatTwoVotersTolerateNoFailure() {
+        voters(2);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+
+        ClusterStatus cluster = summary(1, 1);
+
+        assertThat(cluster.ha()).isFalse();
+        assertThat(cluster.degraded()).isNull();
+        assertThat(cluster.warnings()).extracting(ClusterStatus.Warning::code).containsExactly("W-TWO-VOTERS");
+    }
+
+    @Test
+    void replicatingMemberWithUnreachableAdminApiIsDegradedNotDown() {
+        voters(3);
+        heard(3, 40L);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("timeout"));
+
+        ClusterStatus cluster = summary(1, 1);
+
+        assertThat(cluster.quorum().healthy()).isEqualTo(3);
+        assertThat(cluster.members().get(2).state()).isEqualTo("degraded");
+        assertThat(cluster.degraded()).isEqualTo("n3: replicating, but its admin API is not reachable: timeout");
+    }
+
+    @Test
+    void learnersShowTheirRoleAndDoNotCountForQuorum() {
+        voters(3);
+        member(4, true, new MemberAttributes("", 0, Role.STANDBY, null, false, false, false));
+        member(5, true, new MemberAttributes("", 0, Role.SPARE, null, true, false, false));
+        for (long id = 1; id <= 4; id++) {
+            answers.put(id, MemberResponse.of(status(id, 1, 1_000, ENDS)));
+        }
+        answers.put(5L, MemberResponse.failed("connection refused"));
+
+        ClusterStatus cluster = summary(1, 1);
+
+        assertThat(cluster.members())
+                .extracting(MemberStatus::role)
+                .containsExactly("voter", "voter", "voter", "standby", "joining");
+        assertThat(cluster.quorum()).isEqualTo(new ClusterStatus.Quorum(3, 3, 2));
+        assertThat(cluster.degraded())
+                .isEqualTo("n5 is down; all voters are up. Start n5, or remove and replace the failed node:"
+                        + " node-agent remove-node n5");
+    }
+
+    @Test
+    void warnsOfCertificatesThatWereNotRenewed() {
+        voters(1);
+        answers.put(
+                1L,
+                MemberResponse.of(
+                        status(1, 1, 1_000, NOW.plus(Duration.ofDays(3)).toString())));
+
+        assertThat(summary(1, 1).warnings())
+                .extracting(ClusterStatus.Warning::text)
+                .containsExactly("the certificate of n1 expires in 3 d and has not been renewed");
+    }
+
+    @Test
+    void warnsOfExpiredCertificateAndExplainsRenewal() {
+        voters(3);
+        answers.put(
+                1L, MemberResponse.of(status(1, 0, 1_000, NOW.minusSeconds(60).toString())));
+
+        assertThat(summary(1, 0).warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.code()).isEqualTo("W-CERTIFICATE"))
+                .extracting(ClusterStatus.Warning::text)
+                .asString()
+                .startsWith("the certificate of n1 has expired")
+                .contains("renewed automatically when that node reaches a leader");
+    }
+
+    private static ClusterSummary.Validity ending(int days) {
+        return new ClusterSummary.Validity(NOW.minus(Duration.ofDays(1)), NOW.plus(Duration.ofDays(days)));
+    }
+
+    @Test
+    void isDegradedWhileCaIsNotYetValid() {
+        voters(1);
+        NodeStatus local = status(1, 1, 1_000, ENDS);
+        answers.put(1L, MemberResponse.of(local));
+        Instant begin = NOW.plus(Duration.ofDays(2));
+
+        assertThat(ClusterSummary.of(
+                                local,
+                                known,
+                                answers,
+                                new ClusterSummary.Validity(begin, begin.plusSeconds(1)),
+                                BackupStatus.NONE,
+                                NOW)
+                        .degraded())
+                .startsWith("clients cannot connect until " + begin + ", in 2 d")
+                .endsWith("node-agent certs rotate-ca");
+    }
+
+    @Test
+    void warnsOfCaThatExpiresSoon() {
+        voters(1);
+        NodeStatus local = status(1, 1, 1_000, ENDS);
+        answers.put(1L, MemberResponse.of(local));
+
+        assertThat(ClusterSummary.of(local, known, answers, ending(59), BackupStatus.NONE, NOW)
+                        .warnings())
+                .extracting(ClusterStatus.Warning::code)
+                .containsExactly("W-AUTHORITY");
+        assertThat(ClusterSummary.of(local, known, answers, ending(61), BackupStatus.NONE, NOW)
+                        .warnings())
+                .isEmpty();
+    }
+
+    /**
+     * A failure is reported with its cause. Without a failure, the warning appears only after two backups have been
+     * missed.
+     */
+    @Test
+    void warnsOfFailedOrOverdueBackups() {
+        voters(1);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+
+        assertThat(backupWarnings(3_600, null)).isEmpty();
+        assertThat(backupWarnings(90_000, null)).singleElement().satisfies(warning -> {
+            assertThat(warning.code()).isEqualTo("W-BACKUP-OLD");
+            assertThat(warning.text()).contains("The latest backup is 25 h old.", "node-agent backup schedule");
+        });
+        assertThat(backupWarnings(3_600, "on n2: the disk is full"))
+                .singleElement()
+                .satisfies(warning -> {
+                    assertThat(warning.code()).isEqualTo("W-BACKUP-FAILED");
+                    assertThat(warning.text()).contains("on n2: the disk is full. The latest backup is 1 h old.");
+                });
+    }
+
+    private List<ClusterStatus.Warning> backupWarnings(long ageSeconds, @Nullable String failure) {
+        BackupStatus backup = new BackupStatus(
+                NOW.minusSeconds(ageSeconds).toString(),
+                ageSeconds,
+                "n1",
+                "/backups/1.db",
+                1L,
+                1L,
+                43_200L,
+                null,
+                false,
+                failure);
+        return ClusterSummary.of(status(1, 1, 1_000, ENDS), known, answers, ClusterSummary.Validity.ALWAYS, backup, NOW)
+                .warnings();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CORRUPT rebuilding", "CORRUPT", "CORRUPT until disarmed"})
+    void corruptVoterDoesNotCountForHighAvailability(String alarm) {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        alarms = List.of(alarm);
+        answers.put(3L, MemberResponse.of(status(3, 1, 1_000, ENDS)));
+        alarms = List.of();
+
+        assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void voterCorruptAtStartupDoesNotCountForHighAvailability() {
+        damaged = 3;
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 1, 1_000, ENDS)));
+        answers.put(3L, MemberResponse.failed("connection refused"));
+        heard(3, 10L);
+
+        assertThat(summary(1, 1).ha()).isFalse();
+    }
+
+    @Test
+    void warnsOfKeyIndexNearLimitAndSuggestsHeapSize() {
+        voters(1);
+        index = new IndexMemory(15 << 20, 64 << 20);
+        answers.put(1L, MemberResponse.of(status(1, 1, 1_000, ENDS)));
+
+        assertThat(summary(1, 1).warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.text()).contains("key index of n1", "NODE_AGENT_HEAP=128m"));
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorlite.agent.cli;
+
+import io.quorlite.faults.CommandResult;
+import io.quorlite.systemtests.fixture.Launcher;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@code node-agent} command that runs in the test's JVM, which saves about half a second of CPU for starting another JVM. A node that
+ * the command starts is still a real process. This class is in the CLI's package to capture a command's output.
+ */
+@NullMarked
+public final class InProcessCommand {
+    /** The commands that do not read standard input, use the terminal, handle signals or replace the node's binary. */
+    private static final Set<String> SUPPORTED = Set.of(
+            "add-node backup certs compact config defrag demote drain events init join kv leave members move-leader promote"
+                    .concat(" recover remove-node reset restore start status stop token undrain weight")
+                    .split(" ", -1));
+
+    static {
+        System.setProperty("node.agent.launcher", Launcher.path().toString());
+    }
+
+    private InProcessCommand() {}
+
+    public static boolean supports(String command) {
+        return SUPPORTED.contains(command);
+    }
+
+    /**
+     * Runs a command to completion.
+     *
+     * @param environment default values of options; a node that the command starts does not inherit these variables
+     */
+    public static CommandResult run(Map<String, String> environment, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = CommandLines.execute(
+                environment, parser -> parser.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)), arguments);
+        return new CommandResult(exitCode, out.toString(), err.toString());
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorlite.systemtests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.testing.SingleJdk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+
+/** The layout rules that span modules. Each module's own {@code ArchitectureTest} checks its imports. */
+@SingleJdk
+class ArchitectureTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final int FILES_PER_PACKAGE_MAX = 40;
+    private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
+
+    private static final List<String> LIBRARIES = List.of(
+            "datastore-core",
+            "datastore-sql-protocol",
+            "datastore-jdbc",
+            "datastore-client",
+            "datastore-testkit",
+            "etcd-grpc-shim");
+
+    /** The API types that are in no baseline of the previous release. A type that is added here can never be removed. */
+    private static final Set<String> OTHER_API_TYPES = Set.of(
+            "AuthException",
+            "BackupFile",
+            "CorruptLogException",
+            "DamagedBackupException",
+            "DiskFullException",
+            "IndexMemory",
+            "RemoteProvider",
+            "RemovedFromClusterException",
+            "RestoreOptions",
+            "StoreContents");
+
+    @Test
+    void publicTypesOutsideInternalPackagesAreExactlyTheApi() throws IOException {
+        Set<String> api = new HashSet<>(OTHER_API_TYPES);
+        List<String> exposed = new ArrayList<>();
+        for (String library : LIBRARIES) {
+            api.addAll(baseline(library));
+            for (Path file : sources(ROOT.resolve(library + "/src/main/java"))) {
+                if (!ROOT.relativize(file).toString().contains("/internal/")
+                        && PUBLIC_TYPE.matcher(Files.readString(file)).find()) {
+                    exposed.add(simpleName(file));
+                }
+            }
+        }
+        assertThat(exposed).containsExactlyInAnyOrderElementsOf(api);
+    }
+
+    @Test
+    void packagesAreSmall() throws IOException {
+        List<Path> files = sourcesOfAllModules("src/main/java");
+        files.addAll(sourcesOfAllModules("src/test/java"));
+        assertThat(files.stream().collect(Collectors.groupingBy(Path::getParent)))
+                .isNotEmpty()
+                .allSatisfy((directory, inPackage) -> assertThat(inPackage.size())
+                        .as("files in %s", directory)
+                        .isLessThanOrEqualTo(FILES_PER_PACKAGE_MAX));
+    }
+
+    @Test
+    void noTwoClassesShareASimpleName() throws IOException {
+        assertThat(sourcesOfAllModules("src/main/java").stream()
+                        .map(ArchitectureTest::simpleName)
+                        .filter(name -> !name.equals("package-info")))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
+    }
+
+    /** Returns the simple names of the top-level types that the previous release of a library had in its API. */
+    private static List<String> baseline(String library) throws IOException {
+        Path baseline = ROOT.resolve(library + "/src/test/api-baseline.jar");
+        if (!Files.exists(baseline)) {
+            return List.of();
+        }
+        try (ZipFile jar = new ZipFile(baseline.toFile())) {
+            return jar.stream()
+                    .map(entry -> simpleName(Path.of(entry.getName())))
+                    .filter(name -> !name.contains("$"))
+                    .toList();
+        }
+    }
+
+    private static List<Path> sourcesOfAllModules(String tree) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            for (Path directory : modules.map(module -> module.resolve(tree))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                files.addAll(sources(directory));
+            }
+        }
+        return files;
+    }
+
+    private static List<Path> sources(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        }
+    }
+
+    private static String simpleName(Path file) {
+        return file.getFileName().toString().replaceFirst("\\.\\w+$", "");
+    }
+}

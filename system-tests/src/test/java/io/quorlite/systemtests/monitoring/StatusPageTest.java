@@ -1,0 +1,95 @@
+package io.quorlite.systemtests.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorlite.faults.RunningCommand;
+import io.quorlite.faults.Waiting;
+import io.quorlite.faults.cluster.Commands;
+import io.quorlite.systemtests.fixture.AgentCluster;
+import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Opens {@code node-agent ui} in a browser with one node, with three, after one is killed, and after the queried node
+ * is killed.
+ */
+@Full
+@RealTime
+class StatusPageTest {
+    /** An optional folder for screenshots of the page. */
+    private static final String PICTURES = System.getenv().getOrDefault("PAGE_PICTURES", "");
+
+    @TempDir
+    Path profile;
+
+    @Test
+    void pageShowsClusterHealthAndEvents() throws Exception {
+        assumeTrue(Commands.has(HeadlessBrowser.PROGRAM), "no " + HeadlessBrowser.PROGRAM + " to open the page in");
+        try (AgentCluster cluster = AgentCluster.create()) {
+            AgentNode n1 = cluster.node(1);
+            n1.init();
+            RunningCommand served = n1.begin("ui");
+            try (HeadlessBrowser browser = HeadlessBrowser.start(profile)) {
+                look(cluster, browser, address(served));
+            } finally {
+                served.killSparingNode();
+            }
+        }
+    }
+
+    private static String address(RunningCommand served) throws Exception {
+        Waiting.until(
+                "an address", Duration.ofSeconds(60), () -> served.output().contains("#"));
+        return served.output().strip().replaceAll("(?s).*(http://\\S+)$", "$1");
+    }
+
+    private static void look(AgentCluster cluster, HeadlessBrowser browser, String address) throws Exception {
+        AgentNode n1 = cluster.node(1);
+        browser.open(address);
+        browser.awaitText("Healthy", "0 nodes of 1", "n1", "leader", "n1 started");
+        picture(browser, "one");
+
+        // Make every poll return all events. Overlapping requests, as after a tab switch, also return duplicates.
+        browser.evaluate("{ const ask = window.fetch; window.fetch = (path, how) =>"
+                + " ask(path.replace(/after=.*/, 'after=0'), how); } ''");
+        cluster.node(2).joinBy(n1);
+        cluster.node(3).joinBy(n1);
+        browser.awaitText("Healthy", "1 node of 3", "n2 joined", "n3 joined");
+        assertThat(browser.text()).containsOnlyOnce("n1 started");
+
+        cluster.node(3).kill();
+        browser.awaitText("Degraded", "Start n3, or remove and replace the failed node", "n3 is unreachable");
+        assertThat(browser.evaluate("document.querySelector('#members .down').innerText"))
+                .contains("n3", "voter", "down", "not reachable");
+        assertThat(browser.text()).doesNotContain("Invalid", "undefined", "NaN");
+        assertThat(browser.errors()).isEmpty();
+        picture(browser, "lost");
+
+        n1.kill();
+        browser.awaitText("No response", "The node agent is not running on this host");
+        n1.ok("start");
+        browser.awaitText("Degraded");
+        assertThat(browser.requests())
+                .allSatisfy(asked -> assertThat(asked).startsWith(address.replaceAll("/ui#.*", "/")));
+
+        browser.open("about:blank");
+        browser.open(address.replaceAll("#.*", ""));
+        browser.awaitText("No response", "access key is missing or wrong");
+    }
+
+    private static void picture(HeadlessBrowser browser, String name) throws Exception {
+        if (!PICTURES.isEmpty()) {
+            Path folder = Files.createDirectories(Path.of(PICTURES));
+            browser.screenshot(folder.resolve(name + ".png"), 1200, false);
+            browser.screenshot(folder.resolve(name + "-dark.png"), 1200, true);
+            browser.screenshot(folder.resolve(name + "-phone.png"), 390, false);
+        }
+    }
+}

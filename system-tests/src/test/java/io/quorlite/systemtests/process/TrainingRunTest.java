@@ -1,0 +1,43 @@
+package io.quorlite.systemtests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.faults.CommandResult;
+import io.quorlite.systemtests.fixture.Launcher;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.Hunt;
+import io.quorlite.testing.RealTime;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The training run that creates the launcher's CDS archive. A failure in it would otherwise go unnoticed and only slow
+ * down startup.
+ */
+@Full
+@RealTime
+class TrainingRunTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void trainingRunCompletes() throws Exception {
+        CommandResult rehearsal =
+                CommandResult.run(Launcher.path(), folder, "warm-up", "--rehearse", folder.toString());
+
+        assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
+        assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
+    }
+
+    /** Building the archive runs the same training with more rounds, and fails if the training fails. */
+    @Hunt
+    @Test
+    void nodeOnlyTrainingRunCompletes() throws Exception {
+        CommandResult rehearsal =
+                CommandResult.run(Launcher.path(), folder, "warm-up", "--nodes", folder.toString(), "--rounds", "2");
+
+        assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
+        assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
+    }
+}
