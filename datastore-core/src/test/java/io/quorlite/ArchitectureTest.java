@@ -38,7 +38,7 @@ class ArchitectureTest {
             "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
 
     /**
-     * The packages that a low-level package may import, besides the API's value types. A name that ends in two dots
+     * The packages that a low-level package may import, besides {@code support} and the API's value types. A name that ends in two dots
      * includes the subpackages. Higher packages are limited only by the ban on cycles.
      */
     private static final String IMPORTS = """
@@ -48,6 +48,7 @@ class ArchitectureTest {
             lease:             mvcc
             metrics:
             mvcc:
+            support:
             system:
             statemachine:      auth command lease mvcc system
             watch:             mvcc
@@ -135,7 +136,7 @@ class ArchitectureTest {
     @ArchTest
     static void lowLevelPackagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
         IMPORTS.lines().forEach(line -> {
-            String[] names = Stream.of(line.split("[: ]+"))
+            String[] names = Stream.of((line + " support").split("[: ]+"))
                     .map(name -> "io.quorlite.internal." + name)
                     .toArray(String[]::new);
             noClasses()

@@ -27,7 +27,7 @@ class ArchitectureTest {
     private static final String GENERATED = "io.quorlite.etcd.proto..";
 
     /** The internal classes of {@code datastore-core} that this module may use. */
-    private static final String SHARED = ".*\\.(HeapLimits|Histogram|MvccException)(\\$.*)?";
+    private static final String SHARED = ".*\\.(support\\..*|HeapLimits|Histogram|MvccException)(\\$.*)?";
 
     @ArchTest
     static final ArchRule usesOnlyTheApiOfTheStore = noClasses()

@@ -6,6 +6,7 @@ import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.membership.group.MembershipRequest.Verb;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -236,7 +237,7 @@ public final class MemberOrders {
         boolean removal = begun && request.verb() == Verb.REMOVE;
         if (removal && error.kind() == Kind.STOPPED && isStopped()) {
             return terminated.get().handle((closed, why) -> {
-                if (why != null && ExceptionMapper.unwrap(why) instanceof RemovedFromClusterException) {
+                if (why != null && Futures.unwrap(why) instanceof RemovedFromClusterException) {
                     return MemberOutcome.DONE;
                 }
                 throw unknown(error);

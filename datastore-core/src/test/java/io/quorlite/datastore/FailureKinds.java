@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +16,7 @@ public final class FailureKinds {
             Object value = future.get(30, TimeUnit.SECONDS);
             throw new AssertionError("not refused: " + value);
         } catch (ExecutionException e) {
-            if (ExceptionMapper.unwrap(e) instanceof DatastoreException refusal) {
+            if (Futures.unwrap(e) instanceof DatastoreException refusal) {
                 return refusal.kind();
             }
             throw new AssertionError("failed with something other than a refusal", e);

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.SafetyVerdict;
@@ -66,7 +66,7 @@ public final class Writers {
             store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
             add(acknowledged, key);
         } catch (ExecutionException e) {
-            if (!((DatastoreException) ExceptionMapper.unwrap(e)).kind().isOutcomeUnknown()) {
+            if (!((DatastoreException) Futures.unwrap(e)).kind().isOutcomeUnknown()) {
                 add(failed, key);
             }
         } catch (InterruptedException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.quorlite.testkit;
 
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,9 +73,7 @@ final class PeerProxy implements Closeable {
     }
 
     private void begin(Runnable task) {
-        Thread thread = new Thread(task, "testkit-n" + number);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("testkit-n" + number, task);
     }
 
     private void accept() {

@@ -3,6 +3,7 @@ package io.quorlite.testkit;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.HashResult;
+import io.quorlite.internal.support.Directories;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -261,11 +260,7 @@ public class TestCluster implements AutoCloseable {
         ending.members().forEach(TestMember::kill); // a graceful stop would waste time transferring leadership
         try {
             ending.network().close();
-            try (Stream<Path> files = Files.walk(ending.directory())) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Directories.deleteTree(ending.directory());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

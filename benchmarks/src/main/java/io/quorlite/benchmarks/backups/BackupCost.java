@@ -1,13 +1,12 @@
 package io.quorlite.benchmarks.backups;
 
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -114,10 +113,6 @@ public final class BackupCost implements Callable<Integer> {
 
     private static void end(Agent agent, Path node) throws IOException, InterruptedException {
         var unused = agent.run("stop", "--data-dir", node.toString());
-        try (Stream<Path> files = Files.walk(node)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Directories.deleteTree(node);
     }
 }

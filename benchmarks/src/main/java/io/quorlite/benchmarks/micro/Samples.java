@@ -1,13 +1,12 @@
 package io.quorlite.benchmarks.micro;
 
+import io.quorlite.internal.support.Directories;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /** Shared benchmark fixtures: Kubernetes-style keys, values and temporary directories. */
 public final class Samples {
@@ -38,10 +37,6 @@ public final class Samples {
     }
 
     public static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Directories.deleteTree(folder);
     }
 }

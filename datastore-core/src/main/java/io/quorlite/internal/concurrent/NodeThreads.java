@@ -1,5 +1,6 @@
 package io.quorlite.internal.concurrent;
 
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.watch.WatchLimits;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A member's bounded thread pools, apart from the Raft library's threads. Slow work has its own pools, so that it does
@@ -193,12 +193,7 @@ public final class NodeThreads implements AutoCloseable {
     }
 
     private static ThreadFactory named(String name) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return DaemonThreads.numbered(name + "-");
     }
 
     private static void awaitEnd(ExecutorService executor) {

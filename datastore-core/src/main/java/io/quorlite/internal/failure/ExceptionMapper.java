@@ -8,11 +8,10 @@ import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.MissingRowException;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.replication.ReplicationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /** Maps the exceptions of internal layers to the public {@link DatastoreException}. Pure. */
 public final class ExceptionMapper {
@@ -61,7 +60,7 @@ public final class ExceptionMapper {
      * occurred.
      */
     public static DatastoreException of(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof DatastoreException e) {
             return e;
         }
@@ -82,7 +81,7 @@ public final class ExceptionMapper {
 
     /** Maps a failure like {@link #of}, but returns an {@link AuthException} unchanged. */
     public static RuntimeException ofAuthorized(Throwable failure) {
-        return unwrap(failure) instanceof AuthException denied ? denied : of(failure);
+        return Futures.unwrap(failure) instanceof AuthException denied ? denied : of(failure);
     }
 
     /** Returns a future that mirrors {@code future}, with failures mapped by {@link #ofAuthorized} and not wrapped. */
@@ -129,13 +128,6 @@ public final class ExceptionMapper {
 
     public static DatastoreException stopped() {
         return new DatastoreException(Kind.STOPPED, "the store is closed");
-    }
-
-    /** Returns the cause inside any {@code CompletionException} or {@code ExecutionException} wrappers. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure.getCause();
-        boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
-        return wrapped && cause != null ? unwrap(cause) : failure;
     }
 
     private static String message(Throwable e) {

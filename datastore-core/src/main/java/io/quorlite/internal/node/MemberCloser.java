@@ -1,5 +1,6 @@
 package io.quorlite.internal.node;
 
+import io.quorlite.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -72,9 +73,7 @@ final class MemberCloser {
 
     private synchronized Thread ensureStarted() {
         if (thread == null) {
-            thread = new Thread(this::work, name + "-close");
-            thread.setDaemon(true);
-            thread.start();
+            thread = DaemonThreads.start(name + "-close", this::work);
         }
         return thread;
     }

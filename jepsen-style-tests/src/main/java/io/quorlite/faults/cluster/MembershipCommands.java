@@ -2,16 +2,15 @@ package io.quorlite.faults.cluster;
 
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.NodeProcess;
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,11 +237,7 @@ public final class MembershipCommands {
 
     private static void empty(Path folder) throws IOException {
         if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Directories.deleteTree(folder);
         }
     }
 

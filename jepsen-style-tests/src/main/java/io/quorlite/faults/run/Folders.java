@@ -1,10 +1,9 @@
 package io.quorlite.faults.run;
 
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** Creates and deletes the output folders of runs. */
 final class Folders {
@@ -25,11 +24,7 @@ final class Folders {
             remove(folder.toRealPath());
             Files.delete(folder);
         } else if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Directories.deleteTree(folder);
         }
     }
 }

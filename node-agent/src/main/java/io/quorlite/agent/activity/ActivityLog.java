@@ -2,6 +2,7 @@ package io.quorlite.agent.activity;
 
 import io.quorlite.agent.activity.Event.Kind;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.server.CallCounts;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -36,11 +37,8 @@ public final class ActivityLog implements AutoCloseable {
     private final Datastore store;
     private final CallCounts calls;
     private final Certificates certificates;
-    private final ScheduledExecutorService steps = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "activity");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService steps =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("activity"));
 
     private final Deque<Sample> samples = new ArrayDeque<>(); // guarded by this, as are all fields below
     private final Deque<Event> events = new ArrayDeque<>();

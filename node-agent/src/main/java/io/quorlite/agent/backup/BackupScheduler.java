@@ -15,6 +15,7 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.system.SystemRecord;
@@ -64,7 +65,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final SystemRecords records;
     private final String node;
     private final Path staging;
-    private final Thread thread = new Thread(this::run, "backups");
+    private final Thread thread = DaemonThreads.create("backups", this::run);
     private final long startNanos = System.nanoTime();
     private final AgeTracker success = new AgeTracker();
     private final AgeTracker failure = new AgeTracker();
@@ -89,7 +90,6 @@ public final class BackupScheduler implements AutoCloseable {
      */
     public static BackupScheduler start(Datastore store, String node, Path staging, BackupSettings settings) {
         BackupScheduler scheduler = new BackupScheduler(store, node, staging, settings);
-        scheduler.thread.setDaemon(true);
         scheduler.thread.start();
         // a change to the replicated schedule or backup state may make the next backup due earlier
         store.system().listen(() -> LockSupport.unpark(scheduler.thread));

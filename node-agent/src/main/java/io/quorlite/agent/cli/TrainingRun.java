@@ -12,6 +12,7 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.warmup.EtcdCalls;
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -143,9 +144,7 @@ final class TrainingRun {
 
     /** Starts a node on a daemon thread and waits until it listens. */
     private Thread start(Host host) throws InterruptedException {
-        Thread node = new Thread(() -> run(host), "run");
-        node.setDaemon(true);
-        node.start();
+        Thread node = DaemonThreads.start("run", () -> run(host));
         awaitPort(node, host.clientPort());
         return node;
     }

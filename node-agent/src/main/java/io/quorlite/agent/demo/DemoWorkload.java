@@ -10,6 +10,7 @@ import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
+import io.quorlite.internal.support.DaemonThreads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,8 +92,7 @@ public final class DemoWorkload implements AutoCloseable {
         }
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
-            Thread thread = new Thread(() -> writes.writeAll(client), "writes-" + client);
-            thread.setDaemon(true);
+            Thread thread = DaemonThreads.create("writes-" + client, () -> writes.writeAll(client));
             writes.threads.add(thread);
         }
         writes.threads.forEach(Thread::start);

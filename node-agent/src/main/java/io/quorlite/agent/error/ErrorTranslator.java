@@ -2,6 +2,7 @@ package io.quorlite.agent.error;
 
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.DiskFullException;
@@ -10,8 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Converts exceptions to user-facing messages and exit codes. A message lists each cause once; stack traces are left to
@@ -25,7 +24,7 @@ public final class ErrorTranslator {
      * that exception is returned unchanged.
      */
     public static AgentException toAgentException(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         return cause instanceof AgentException error ? error : new AgentException(exitCode(cause), describe(cause));
     }
 
@@ -78,12 +77,5 @@ public final class ErrorTranslator {
                         : cause instanceof FileAlreadyExistsException
                                 ? message + " already exists"
                                 : cause instanceof DirectoryNotEmptyException ? message + " is not empty" : message;
-    }
-
-    /** Strips {@code CompletionException} and {@code ExecutionException} wrappers from a failure. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure.getCause();
-        boolean wrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
-        return wrapped && cause != null ? unwrap(cause) : failure;
     }
 }

@@ -6,6 +6,7 @@ import io.quorlite.agent.error.Suggestion;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.pki.SpkiPin;
 import io.quorlite.agent.token.JoinToken;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;
 import java.io.IOException;
@@ -111,9 +112,7 @@ final class Endpoints {
         }
 
         void start(PeerAddress endpoint) {
-            Thread thread = new Thread(() -> done(attempt(endpoint)), "join-connect-" + endpoint);
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("join-connect-" + endpoint, () -> done(attempt(endpoint)));
         }
 
         private synchronized void done(Attempt attempt) {

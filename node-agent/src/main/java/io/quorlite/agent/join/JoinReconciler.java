@@ -7,6 +7,7 @@ import io.quorlite.agent.token.TokenId;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemRecord;
@@ -67,11 +68,7 @@ public final class JoinReconciler implements AutoCloseable {
         this.state = state;
         this.tokens = tokens;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread named = new Thread(task, "join-keeper");
-            named.setDaemon(true);
-            return named;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("join-keeper"));
     }
 
     public void start() {

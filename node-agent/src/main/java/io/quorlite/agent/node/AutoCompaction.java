@@ -2,6 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.internal.support.DaemonThreads;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +15,7 @@ final class AutoCompaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
     private final Datastore store;
-    private final Thread thread = new Thread(this::run, "auto-compaction");
+    private final Thread thread = DaemonThreads.create("auto-compaction", this::run);
     private volatile HistoryRetention retention;
     private volatile boolean closed;
 
@@ -25,7 +26,6 @@ final class AutoCompaction implements AutoCloseable {
 
     static AutoCompaction start(Datastore store, HistoryRetention retention) {
         AutoCompaction started = new AutoCompaction(store, retention);
-        started.thread.setDaemon(true);
         started.thread.start();
         return started;
     }

@@ -1,6 +1,7 @@
 package io.quorlite.agent.node;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.quorlite.internal.support.DaemonThreads;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -54,9 +55,7 @@ final class HeapSizer {
      */
     static void start() {
         if (STARTED.compareAndSet(false, true)) {
-            Thread thread = new Thread(HeapSizer::runIfSerialCollector, "heap");
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("heap", HeapSizer::runIfSerialCollector);
         }
     }
 

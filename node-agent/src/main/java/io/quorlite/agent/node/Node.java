@@ -34,6 +34,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -267,18 +268,14 @@ final class Node implements AutoCloseable {
      * {@code POST /v1/stop}.
      */
     private static void exitSoon() {
-        Thread exit = new Thread(
-                () -> {
-                    try {
-                        TimeUnit.MILLISECONDS.sleep(50);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                    System.exit(0);
-                },
-                "exit");
-        exit.setDaemon(true);
-        exit.start();
+        DaemonThreads.start("exit", () -> {
+            try {
+                TimeUnit.MILLISECONDS.sleep(50);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            System.exit(0);
+        });
     }
 
     Datastore store() {

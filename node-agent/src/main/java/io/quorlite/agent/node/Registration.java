@@ -5,6 +5,7 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.join.AttributeRecords;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -29,7 +30,7 @@ final class Registration implements AutoCloseable {
     private final Datastore store;
     private final NodeRecord nodeRecord;
     private final @Nullable String failureDomain;
-    private final Thread thread = new Thread(this::run, "registration");
+    private final Thread thread = DaemonThreads.create("registration", this::run);
 
     private Registration(Datastore store, NodeRecord nodeRecord, @Nullable String failureDomain) {
         this.store = store;
@@ -44,7 +45,6 @@ final class Registration implements AutoCloseable {
      */
     static Registration start(Datastore store, NodeRecord nodeRecord, @Nullable String failureDomain) {
         Registration registration = new Registration(store, nodeRecord, failureDomain);
-        registration.thread.setDaemon(true);
         registration.thread.start();
         return registration;
     }

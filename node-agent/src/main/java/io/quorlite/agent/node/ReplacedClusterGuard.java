@@ -9,6 +9,7 @@ import io.quorlite.agent.node.SplitBrainCheck.Successor;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.MemberProgress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,11 +50,8 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private final Datastore store;
     private final SplitBrainCheck splitBrainCheck;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread named = new Thread(task, "old-cluster");
-        named.setDaemon(true);
-        return named;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("old-cluster"));
 
     private Peers known; // this and the following fields are accessed only by the polling thread
     private int leaderless;

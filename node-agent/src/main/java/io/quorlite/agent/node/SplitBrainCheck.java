@@ -7,6 +7,7 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.node.Peers.Peer;
 import io.quorlite.agent.pki.CertificateRole;
 import io.quorlite.agent.pki.LeafIdentity;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -142,11 +143,8 @@ final class SplitBrainCheck {
         if (peers.isEmpty()) {
             return List.of();
         }
-        ExecutorService callers = Executors.newFixedThreadPool(Math.min(THREADS_MAX, peers.size()), task -> {
-            Thread thread = new Thread(task, "succession");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService callers =
+                Executors.newFixedThreadPool(Math.min(THREADS_MAX, peers.size()), DaemonThreads.named("succession"));
         try {
             List<Future<@Nullable T>> asked = callers.invokeAll(peers.stream()
                     .map(peer -> (Callable<@Nullable T>) () -> queryOrNull(query, peer))

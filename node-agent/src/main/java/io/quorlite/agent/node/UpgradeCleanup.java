@@ -2,11 +2,10 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,22 +22,14 @@ final class UpgradeCleanup {
     static void deleteOnFinalize(Datastore store, DataFolder folder) {
         store.version().listen(() -> {
             LOG.info("the cluster version is now {}", store.version().current());
-            Thread deletion =
-                    // delete on a new thread, because a listener must not block
-                    new Thread(() -> delete(folder.upgrade()), "upgrade-end");
-            deletion.setDaemon(true);
-            deletion.start();
+            // A listener must not block, so another thread deletes the files.
+            DaemonThreads.start("upgrade-end", () -> delete(folder.upgrade()));
         });
     }
 
     private static void delete(Path directory) {
-        if (Files.notExists(directory)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            Directories.deleteTree(directory);
         } catch (IOException e) {
             LOG.warn("cannot delete the obsolete upgrade rollback files in {}", directory, e);
         }

@@ -8,6 +8,7 @@ import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,11 +50,7 @@ public final class PageServer implements AutoCloseable {
     private final UnaryOperator<String> node;
     private final String key = generateKey();
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
-        Thread thread = new Thread(task, "page");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("page"));
 
     private PageServer(HttpServer server, UnaryOperator<String> node) {
         this.server = server;

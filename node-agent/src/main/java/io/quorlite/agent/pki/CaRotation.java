@@ -4,6 +4,7 @@ import io.quorlite.agent.pki.CaRecords.CaRecord;
 import io.quorlite.agent.pki.CaRecords.State;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -67,11 +68,7 @@ public final class CaRotation implements AutoCloseable {
         this.members = members;
         this.isLeader = isLeader;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread named = new Thread(task, "authority-rotation");
-            named.setDaemon(true);
-            return named;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("authority-rotation"));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorlite.agent.pki;
 
 import io.quorlite.agent.pki.CaRecords.Issue;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.security.KeyPair;
@@ -92,11 +93,7 @@ final class Renewal implements AutoCloseable {
         this.denyList = denyList;
         this.settings = settings;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread named = new Thread(task, "certificates");
-            named.setDaemon(true);
-            return named;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("certificates"));
     }
 
     void start() {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.tracing;
 
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.server.CallListener;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +35,7 @@ public final class Traces implements CallListener, AutoCloseable {
     private final BlockingQueue<Span> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final LongAdder sent = new LongAdder();
     private final LongAdder dropped = new LongAdder();
-    private final Thread sender = new Thread(this::sendAll, "traces");
+    private final Thread sender = DaemonThreads.create("traces", this::sendAll);
     private volatile boolean closing;
     private boolean failing; // confined to the sender thread
 
@@ -53,7 +54,6 @@ public final class Traces implements CallListener, AutoCloseable {
      */
     public static Traces start(URI endpoint, int samplesPerMillion, Map<String, String> origin) {
         Traces traces = new Traces(new Collector(endpoint, origin, Collector.TIMEOUT), samplesPerMillion);
-        traces.sender.setDaemon(true);
         traces.sender.start();
         return traces;
     }

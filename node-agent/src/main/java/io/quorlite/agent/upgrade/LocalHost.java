@@ -12,15 +12,14 @@ import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.service.ServiceProgram;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Stops and starts the node on this host during an upgrade or rollback: through its system service if one is installed,
@@ -176,11 +175,7 @@ final class LocalHost implements NodeHost {
     @Override
     public void deleteDatabaseCopy() throws IOException {
         if (Files.isDirectory(databaseCopy)) {
-            try (Stream<Path> files = Files.walk(databaseCopy)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Directories.deleteTree(databaseCopy);
         }
     }
 

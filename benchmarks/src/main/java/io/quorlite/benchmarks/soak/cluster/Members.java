@@ -1,14 +1,13 @@
 package io.quorlite.benchmarks.soak.cluster;
 
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /**
  * The three nodes of a soak test, with default settings: mutual TLS and the standard ports. Each node has its own
@@ -79,10 +78,6 @@ public final class Members implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         end();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        Directories.deleteTree(folder);
     }
 }

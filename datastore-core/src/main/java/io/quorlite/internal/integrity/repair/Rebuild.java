@@ -8,6 +8,8 @@ import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -167,8 +169,7 @@ public final class Rebuild implements AutoCloseable {
             }
             reason = ExceptionMapper.outOfService();
             state.takeOutOfService(reason);
-            thread = new Thread(this::run, name + "-rebuild");
-            thread.setDaemon(true);
+            thread = DaemonThreads.create(name + "-rebuild", this::run);
             worker = thread;
         }
         log.error(
@@ -258,7 +259,7 @@ public final class Rebuild implements AutoCloseable {
             backoffEndNanos = endedNanos + BACKOFF_FACTOR * (endedNanos - begunNanos);
             return 0;
         } catch (ExecutionException | IOException | RuntimeException e) {
-            Throwable reason = ExceptionMapper.unwrap(e);
+            Throwable reason = Futures.unwrap(e);
             logObstacle(String.valueOf(reason.getMessage()));
             return reason instanceof CorruptDatabaseException ? CORRUPT_SNAPSHOT_PAUSE_MILLIS : PAUSE_MILLIS;
         }

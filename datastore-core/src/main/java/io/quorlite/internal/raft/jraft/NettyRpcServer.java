@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.quorlite.internal.raft.transport.InboundRequest;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.sofajraft.protobuf.InvalidProtocolBufferException;
 import io.quorlite.sofajraft.protobuf.Message;
 import io.quorlite.sofajraft.rpc.Connection;
@@ -28,7 +29,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,18 +107,13 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     private static ThreadPoolExecutor threads(int count, String name) {
-        AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor made = new ThreadPoolExecutor(
                 count,
                 count,
                 IDLE_THREAD_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(QUEUED_REQUESTS_MAX),
-                task -> {
-                    Thread thread = new Thread(task, name + number.getAndIncrement());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                DaemonThreads.numbered(name));
         made.allowCoreThreadTimeOut(true);
         return made;
     }

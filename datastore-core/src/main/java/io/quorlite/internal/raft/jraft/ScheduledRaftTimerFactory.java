@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.jraft;
 
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.sofajraft.core.Scheduler;
 import io.quorlite.sofajraft.util.SPI;
 import io.quorlite.sofajraft.util.timer.RaftTimerFactory;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -94,12 +94,8 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     }
 
     private static ScheduledThreadPoolExecutor executor(int threads, String name) {
-        AtomicInteger number = new AtomicInteger();
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(threads, task -> {
-            Thread thread = new Thread(task, name + "-" + number.getAndIncrement());
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor executor =
+                new ScheduledThreadPoolExecutor(threads, DaemonThreads.numbered(name + "-"));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         executor.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.log;
 
 import io.quorlite.counts.Durations;
 import io.quorlite.internal.metrics.Histogram;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.conf.ConfigurationEntry;
 import io.quorlite.sofajraft.conf.ConfigurationManager;
@@ -143,11 +144,12 @@ public final class SegmentedLogStorage implements LogStorage {
 
     private static Executor preallocationThread() {
         return new ThreadPoolExecutor(
-                0, 1, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "raft-log-preallocate");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                0,
+                1,
+                IDLE_THREAD_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named("raft-log-preallocate"));
     }
 
     /** Passes the configurations found in the log to SOFAJRaft. */

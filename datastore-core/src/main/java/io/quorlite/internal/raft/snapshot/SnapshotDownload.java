@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -90,8 +91,7 @@ public final class SnapshotDownload {
         this.minIndex = minIndex;
         this.context = context;
         this.ended = ended;
-        this.thread = new Thread(this::run, "raft-copy-" + Long.toHexString(minIndex));
-        this.thread.setDaemon(true);
+        this.thread = DaemonThreads.create("raft-copy-" + Long.toHexString(minIndex), this::run);
     }
 
     void start() {

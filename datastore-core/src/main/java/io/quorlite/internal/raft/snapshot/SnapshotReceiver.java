@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.snapshot;
 import io.quorlite.internal.raft.jraft.InstallGate;
 import io.quorlite.internal.raft.snapshot.SnapshotDownload.Received;
 import io.quorlite.internal.raft.state.FatalFailures;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.Replication.Installation;
 import io.quorlite.replication.ReplicationException;
@@ -197,9 +198,7 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
 
         @Override
         public void install(Runnable finished) {
-            Thread thread = new Thread(() -> run(finished), "raft-fetched-database");
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("raft-fetched-database", () -> run(finished));
         }
 
         private void run(Runnable finished) {

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.state;
 
 import io.quorlite.internal.raft.transport.PeerUnavailableException;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
 
 /**
  * The response to an RPC between members: one byte for the outcome, followed by either the value or the error kind's
@@ -82,7 +82,7 @@ public final class PeerResponse {
 
     /** Converts any exception to a {@link ReplicationException}. */
     public static ReplicationException reason(Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = Futures.unwrap(error);
         if (cause instanceof ReplicationException known) {
             return known;
         }

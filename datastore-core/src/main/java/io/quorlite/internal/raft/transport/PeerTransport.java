@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.quorlite.counts.PeerCounts;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -80,11 +81,7 @@ public class PeerTransport implements AutoCloseable {
      */
     private static ThreadPoolExecutor thread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                1, 1, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.common;
 
+import io.quorlite.internal.support.DaemonThreads;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,9 +101,7 @@ final class ResourceWatchdog {
     synchronized void watch(StatementLimits connection) {
         connections.add(connection);
         if (!running) {
-            Thread thread = new Thread(this::run, "sql-watchdog");
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("sql-watchdog", this::run);
             running = true;
         }
     }

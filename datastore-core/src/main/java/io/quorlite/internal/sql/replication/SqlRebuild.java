@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.replication;
 
-import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.integrity.ResultVote.Verdict;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreState;
@@ -10,6 +9,7 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
@@ -115,7 +115,7 @@ public final class SqlRebuild implements AutoCloseable {
         } catch (InterruptedException e) {
             log.debug("{} is closing", name);
         } catch (ExecutionException | IOException | RuntimeException e) {
-            logObstacle(String.valueOf(ExceptionMapper.unwrap(e).getMessage()));
+            logObstacle(String.valueOf(Futures.unwrap(e).getMessage()));
         } finally {
             running.set(false);
         }

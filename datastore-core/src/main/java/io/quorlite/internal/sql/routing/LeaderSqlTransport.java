@@ -1,6 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.jdbc.session.internal.remote.SqlTransport;
 import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
 import io.quorlite.replication.Replication;
@@ -46,7 +46,7 @@ public final class LeaderSqlTransport implements SqlTransport {
                     if (failure == null) {
                         reply.complete(response);
                     } else {
-                        reply.completeExceptionally(transportError(ExceptionMapper.unwrap(failure)));
+                        reply.completeExceptionally(transportError(Futures.unwrap(failure)));
                     }
                 });
         return reply;

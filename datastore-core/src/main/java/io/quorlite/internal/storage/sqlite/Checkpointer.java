@@ -1,5 +1,6 @@
 package io.quorlite.internal.storage.sqlite;
 
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -120,11 +121,7 @@ public final class Checkpointer implements AutoCloseable {
      */
     public Checkpointer(SqliteDatabase<?> database, LongSupplier appliedIndex, Consumer<Throwable> fatal)
             throws SQLException {
-        this(database, appliedIndex, fatal, Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "checkpoint");
-            thread.setDaemon(true);
-            return thread;
-        }));
+        this(database, appliedIndex, fatal, Executors.newSingleThreadExecutor(DaemonThreads.named("checkpoint")));
     }
 
     private Checkpointer(

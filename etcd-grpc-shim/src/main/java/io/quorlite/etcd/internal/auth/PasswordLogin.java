@@ -6,10 +6,10 @@ import io.quorlite.auth.AuthException.Kind;
 import io.quorlite.auth.AuthState.Credentials;
 import io.quorlite.datastore.Logins;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.internal.grpc.RejectionLog;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
 
 /** Authenticates users by password and issues tokens. Thread-safe and non-blocking. */
@@ -65,7 +65,7 @@ public final class PasswordLogin {
     }
 
     private static boolean isStaleRevision(Throwable failure) {
-        return unwrap(failure) instanceof AuthException changed && changed.kind() == Kind.AUTH_OLD_REVISION;
+        return Futures.unwrap(failure) instanceof AuthException changed && changed.kind() == Kind.AUTH_OLD_REVISION;
     }
 
     /**
@@ -73,7 +73,7 @@ public final class PasswordLogin {
      * exist.
      */
     private CompletableFuture<String> reject(String user, byte[] password, Context call, Throwable failure) {
-        if (!(unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
+        if (!(Futures.unwrap(failure) instanceof AuthException unknown) || unknown.kind() != Kind.AUTH_FAILED) {
             return CompletableFuture.failedFuture(failure);
         }
         // log now, so that the queued bcrypt check does not retain a possibly long user name
@@ -84,9 +84,5 @@ public final class PasswordLogin {
     private AuthException failed(String user) {
         log.log("login failed for user {}: unknown user or wrong password", Bytes.utf8(user));
         return new AuthException(Kind.AUTH_FAILED, "unknown user or wrong password");
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

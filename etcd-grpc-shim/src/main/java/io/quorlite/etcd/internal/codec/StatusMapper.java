@@ -6,13 +6,12 @@ import io.grpc.StatusRuntimeException;
 import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.mvcc.MvccException;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.InvalidRequestException;
 import io.quorlite.server.internal.grpc.UnaryReplies;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Maps exceptions to etcd's gRPC codes and messages. Clients match on the messages, so they must be exactly etcd's. A
@@ -69,7 +68,7 @@ public final class StatusMapper {
      * message.
      */
     public static Status of(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof DatastoreException large && large.isResultTooLarge()) {
             // etcd has no "result too large" error. Use codes that etcd clients do not retry automatically.
             return (large.kind().isOutcomeUnknown() ? Status.UNKNOWN : Status.RESOURCE_EXHAUSTED)
@@ -155,16 +154,6 @@ public final class StatusMapper {
         Status status = of(failure);
         String text = status.getDescription();
         return text == null ? status.getCode().name() : text;
-    }
-
-    /** Strips {@code CompletionException} and {@code ExecutionException} wrappers from a failure. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     private static Map<DatastoreException.Kind, Status> table() {

@@ -2,6 +2,7 @@ package io.quorlite.etcd.internal.concurrency;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.StoreClient;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
@@ -12,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -140,8 +140,9 @@ public final class HolderObserver {
     }
 
     private static boolean isCompacted(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof DatastoreException refused && refused.kind() == DatastoreException.Kind.COMPACTED;
+        return failure != null
+                && Futures.unwrap(failure) instanceof DatastoreException refused
+                && refused.kind() == DatastoreException.Kind.COMPACTED;
     }
 
     /**

@@ -31,6 +31,7 @@ import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.SnapshotResponse;
 import io.quorlite.etcd.proto.rpc.StatusRequest;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -139,7 +140,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
      */
     private static Status transferFailure(Throwable failure) {
         DatastoreException.Kind kind =
-                StatusMapper.unwrap(failure) instanceof DatastoreException refused ? refused.kind() : null;
+                Futures.unwrap(failure) instanceof DatastoreException refused ? refused.kind() : null;
         return kind == DatastoreException.Kind.MEMBERSHIP
                 ? BAD_TRANSFEREE
                 : kind == DatastoreException.Kind.TIMEOUT ? TRANSFER_TIMEOUT : StatusMapper.of(failure);

@@ -9,6 +9,7 @@ import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.concurrency.HolderObserver;
 import io.quorlite.etcd.internal.concurrency.WaitQueue;
 import io.quorlite.etcd.internal.concurrency.Waiter;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.internal.grpc.UnaryReplies;
 import java.util.Set;
@@ -108,7 +109,7 @@ final class WaitingCalls {
      * retry.
      */
     private Status status(Throwable failure) {
-        if (StatusMapper.unwrap(failure) instanceof DatastoreException refused
+        if (Futures.unwrap(failure) instanceof DatastoreException refused
                 && refused.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
             return Status.UNKNOWN.withDescription(keyLostMessage);
         }

@@ -3,13 +3,11 @@ package io.quorlite.server.internal.grpc;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorlite.internal.support.EventLoops;
 import io.quorlite.server.internal.flow.AcceptLimit;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -26,18 +24,9 @@ record ServerEventLoops(boolean epoll, EventLoopGroup acceptor, EventLoopGroup w
     private static final long CLOSE_MILLIS = 1_000;
 
     static ServerEventLoops open() {
-        return open(Epoll.isAvailable());
-    }
-
-    static ServerEventLoops open(boolean epoll) {
         int workers = Runtime.getRuntime().availableProcessors();
-        return new ServerEventLoops(epoll, group(epoll, 1, "client-accept"), group(epoll, workers, "client-io"));
-    }
-
-    @SuppressWarnings("deprecation") // the replacements for these classes changed twice in Netty 4.x
-    private static EventLoopGroup group(boolean epoll, int threads, String name) {
-        DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
-        return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        return new ServerEventLoops(
+                Epoll.isAvailable(), EventLoops.start(1, "client-accept"), EventLoops.start(workers, "client-io"));
     }
 
     /**

@@ -7,10 +7,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.support.Futures;
 import io.quorlite.server.internal.flow.EncodedReply;
 import io.quorlite.server.internal.flow.ErrorStatuses;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -116,10 +116,9 @@ public final class UnaryReplies {
 
     /** Returns whether the failure is an expected error, which is not logged even if its code is UNKNOWN. */
     private static boolean isExpected(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof DatastoreException
-                || failure instanceof AuthException
-                || failure instanceof StatusRuntimeException
-                || (failure instanceof CompletionException && cause != null && isExpected(cause));
+        Throwable cause = Futures.unwrap(failure);
+        return cause instanceof DatastoreException
+                || cause instanceof AuthException
+                || cause instanceof StatusRuntimeException;
     }
 }

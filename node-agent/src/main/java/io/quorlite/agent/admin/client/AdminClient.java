@@ -8,6 +8,7 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.AdminResponse;
 import io.quorlite.agent.http.Connections;
 import io.quorlite.agent.http.Json;
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,11 +44,8 @@ public final class AdminClient {
     private static final int CONNECT_MILLIS = 3_000;
 
     /** Enforces timeouts by closing the channel, because a Unix socket channel has no timeout of its own. */
-    private static final ScheduledExecutorService TIMEOUT_TIMER = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "admin-call-timeout");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ScheduledExecutorService TIMEOUT_TIMER =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("admin-call-timeout"));
 
     private final Endpoint endpoint;
     private final @Nullable SSLContext tls;

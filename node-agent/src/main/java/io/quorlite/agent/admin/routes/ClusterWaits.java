@@ -4,6 +4,7 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.support.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -54,7 +55,7 @@ final class ClusterWaits {
                             + "; the operation may still complete.",
                     "See: node-agent status");
         } catch (ExecutionException e) {
-            throw toAgentException(ErrorTranslator.unwrap(e), what);
+            throw toAgentException(Futures.unwrap(e), what);
         }
     }
 

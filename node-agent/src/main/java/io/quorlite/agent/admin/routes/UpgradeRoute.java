@@ -6,6 +6,7 @@ import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.join.PendingJoins;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.support.Futures;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +62,7 @@ public final class UpgradeRoute {
     }
 
     private static AgentException toAgentException(ExecutionException failure) {
-        if (ErrorTranslator.unwrap(failure) instanceof DatastoreException e
-                && e.kind() == DatastoreException.Kind.MEMBERSHIP) {
+        if (Futures.unwrap(failure) instanceof DatastoreException e && e.kind() == DatastoreException.Kind.MEMBERSHIP) {
             return new AgentException(
                     ExitCode.VERSION_SKEW,
                     "NOT_ALL_UPGRADED",

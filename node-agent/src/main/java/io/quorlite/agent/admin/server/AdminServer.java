@@ -6,10 +6,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
@@ -17,7 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.flow.FlowControlHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorlite.internal.support.EventLoops;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.flow.AcceptLimit;
 import io.quorlite.tls.TlsIdentity;
@@ -128,11 +126,8 @@ public final class AdminServer implements AutoCloseable {
         void prepare(Channel channel);
     }
 
-    @SuppressWarnings("deprecation") // the replacements for these classes changed twice in Netty 4.x
     private EventLoopGroup loop() {
-        DefaultThreadFactory factory = new DefaultThreadFactory("admin-io", true);
-        EventLoopGroup loop =
-                Epoll.isAvailable() ? new EpollEventLoopGroup(1, factory) : new NioEventLoopGroup(1, factory);
+        EventLoopGroup loop = EventLoops.start(1, "admin-io");
         loops.add(loop);
         return loop;
     }

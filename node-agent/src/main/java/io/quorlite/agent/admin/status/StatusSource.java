@@ -15,6 +15,7 @@ import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.disk.DiskStatus;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.members.Alarm;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
@@ -58,11 +59,7 @@ public final class StatusSource implements AutoCloseable {
     private static final int THREADS = 8;
 
     private final LocalNode node;
-    private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, task -> {
-        Thread thread = new Thread(task, "status");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
 
     public StatusSource(LocalNode node) {
         this.node = node;

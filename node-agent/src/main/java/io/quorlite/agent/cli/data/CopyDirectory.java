@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -11,8 +12,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
  * A private temporary directory in which the {@code sql} command keeps a copy of a node's database. It is deleted on
@@ -52,7 +51,7 @@ final class CopyDirectory implements AutoCloseable {
             return new CopyDirectory(root, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
-            delete(root);
+            Directories.deleteTree(root);
             throw e;
         }
     }
@@ -94,27 +93,16 @@ final class CopyDirectory implements AutoCloseable {
 
     private static void deleteIfPossible(Path directory) {
         try {
-            delete(directory);
+            Directories.deleteTree(directory);
         } catch (IOException | UncheckedIOException e) {
             // The next command that creates such a directory retries the deletion.
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (Files.notExists(directory)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
         }
     }
 
     @Override
     public void close() throws IOException {
         try (lock) {
-            delete(root);
+            Directories.deleteTree(root);
         }
     }
 }

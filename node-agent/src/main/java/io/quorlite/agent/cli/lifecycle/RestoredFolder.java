@@ -5,13 +5,13 @@ import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.internal.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -171,11 +171,7 @@ public final class RestoredFolder {
     private static void delete(Path directory, List<Path> before) throws IOException {
         for (Path entry : entries(directory)) {
             if (!before.contains(entry)) {
-                try (Stream<Path> files = Files.walk(entry)) {
-                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+                Directories.deleteTree(entry);
             }
         }
     }

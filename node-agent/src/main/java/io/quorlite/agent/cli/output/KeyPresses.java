@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.output;
 
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -41,9 +42,7 @@ public final class KeyPresses implements AutoCloseable {
             stty("-icanon", "-echo", "min", "1", "time", "0");
         }
         Signal.handle(new Signal("INT"), signal -> keys.interrupt());
-        Thread thread = new Thread(() -> keys.read(System.in), "keys");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("keys", () -> keys.read(System.in));
         return keys;
     }
 
