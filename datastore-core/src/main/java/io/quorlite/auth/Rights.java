@@ -2,7 +2,7 @@ package io.quorlite.auth;
 
 import io.quorlite.auth.AuthException.Kind;
 import io.quorlite.internal.auth.AuthRole;
-import io.quorlite.internal.auth.RangeSet;
+import io.quorlite.internal.mvcc.KeyRangeSet;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * kind that etcd would report. Immutable and thread-safe.
  */
 public final class Rights {
-    private static final RangeSet NO_KEYS = RangeSet.of(List.of());
+    private static final KeyRangeSet NO_KEYS = KeyRangeSet.of(List.of());
 
     /** All permissions: used for the embedding application, and for every caller while authentication is disabled. */
     static final Rights ALL = new Rights(null, true, true, NO_KEYS, NO_KEYS);
@@ -33,10 +33,10 @@ public final class Rights {
     private final @Nullable Kind rejection; // if not null, every permission check throws an AuthException of this kind
     private final boolean known;
     private final boolean root;
-    private final RangeSet readable;
-    private final RangeSet writable;
+    private final KeyRangeSet readable;
+    private final KeyRangeSet writable;
 
-    private Rights(@Nullable Kind rejection, boolean known, boolean root, RangeSet readable, RangeSet writable) {
+    private Rights(@Nullable Kind rejection, boolean known, boolean root, KeyRangeSet readable, KeyRangeSet writable) {
         this.rejection = rejection;
         this.known = known;
         this.root = root;
@@ -57,7 +57,7 @@ public final class Rights {
                 }
             }
         }
-        return new Rights(null, true, root, RangeSet.of(readable), RangeSet.of(writable));
+        return new Rights(null, true, root, KeyRangeSet.of(readable), KeyRangeSet.of(writable));
     }
 
     public boolean isRoot() {
@@ -105,7 +105,7 @@ public final class Rights {
         }
     }
 
-    private void require(RangeSet allowed, KeyRange keys) {
+    private void require(KeyRangeSet allowed, KeyRange keys) {
         if (root) {
             return;
         }

@@ -143,7 +143,7 @@ public final class TxnValidator {
      */
     private static final class Writes {
         private final TreeSet<Bytes> puts = new TreeSet<>();
-        private final KeyIntervals deletions = new KeyIntervals();
+        private final KeyRangeSet deletions = new KeyRangeSet();
 
         /**
          * Records a deleted range for the duplicate key check. Ignores a range without an upper bound, for
@@ -152,7 +152,7 @@ public final class TxnValidator {
          */
         void addDeletion(KeyRange range) {
             if (range.to() != null) {
-                deletions.add(range.from(), range.to());
+                deletions.add(range);
             }
         }
 

@@ -121,15 +121,15 @@ class TxnValidatorTest {
 
     @Property(tries = 1_000)
     void keyIntervalsContainUnionOfAddedRanges(@ForAll @Size(max = 8) List<@IntRange(max = 99) Integer> ends) {
-        KeyIntervals intervals = new KeyIntervals();
+        KeyRangeSet intervals = new KeyRangeSet();
         boolean[] expected = new boolean[100];
         for (int i = 0; i + 1 < ends.size(); i += 2) {
-            intervals.add(number(ends.get(i)), number(ends.get(i + 1)));
+            intervals.add(KeyRange.between(number(ends.get(i)), number(ends.get(i + 1))));
             for (int k = ends.get(i); k < ends.get(i + 1); k++) {
                 expected[k] = true;
             }
         }
-        KeyIntervals copy = new KeyIntervals();
+        KeyRangeSet copy = new KeyRangeSet();
         copy.addAll(intervals);
         for (int k = 0; k < expected.length; k++) {
             assertThat(intervals.contains(number(k))).as("%d", k).isEqualTo(expected[k]);

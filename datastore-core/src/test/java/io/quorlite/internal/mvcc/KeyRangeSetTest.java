@@ -1,4 +1,4 @@
-package io.quorlite.internal.auth;
+package io.quorlite.internal.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-class RangeSetTest {
+class KeyRangeSetTest {
     private static final int KEYS = 12;
 
     /**
@@ -28,25 +28,26 @@ class RangeSetTest {
     @Property(tries = 2_000)
     void coversUnionOfItsRanges(@ForAll("ranges") List<KeyRange> given, @ForAll("range") KeyRange asked) {
         boolean covered = IntStream.range(0, KEYS * 2)
-                .mapToObj(RangeSetTest::probe)
+                .mapToObj(KeyRangeSetTest::probe)
                 .filter(asked::contains)
                 .allMatch(key -> given.stream().anyMatch(range -> range.contains(key)));
         boolean endless = asked.to() == null && given.stream().noneMatch(range -> range.to() == null);
 
-        assertThat(RangeSet.of(given).covers(asked)).isEqualTo(covered && !endless);
+        assertThat(KeyRangeSet.of(given).covers(asked)).isEqualTo(covered && !endless);
     }
 
     @Property(tries = 500)
     void findsFirstKeyOutsideItsRanges(
             @ForAll("ranges") List<KeyRange> given,
             @ForAll @Size(max = 8) Set<@IntRange(max = KEYS * 2 - 1) Integer> numbers) {
-        TreeSet<Bytes> keys = numbers.stream().map(RangeSetTest::probe).collect(Collectors.toCollection(TreeSet::new));
+        TreeSet<Bytes> keys =
+                numbers.stream().map(KeyRangeSetTest::probe).collect(Collectors.toCollection(TreeSet::new));
         Bytes outside = keys.stream()
                 .filter(key -> given.stream().noneMatch(range -> range.contains(key)))
                 .findFirst()
                 .orElse(null);
 
-        assertThat(RangeSet.of(given).firstOutside(keys::ceiling)).isEqualTo(outside);
+        assertThat(KeyRangeSet.of(given).firstOutside(keys::ceiling)).isEqualTo(outside);
     }
 
     /** Returns a range bound for an even number, and a key just after that bound for an odd number. */
