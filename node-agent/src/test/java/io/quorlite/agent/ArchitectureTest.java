@@ -42,7 +42,7 @@ class ArchitectureTest {
             migration:  config pki
             backup:     config http
             activity:   backup
-            join:       http pki token
+            join:       config http pki token
             admin:      activity backup config http join pki token tracing
             page:       admin http
             kvsql:      admin http shell

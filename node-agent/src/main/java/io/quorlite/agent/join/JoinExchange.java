@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.error.Suggestion;
@@ -93,7 +94,7 @@ public final class JoinExchange {
         return Optional.of(new AgentException(
                 ExitCode.TOKEN,
                 "TOKEN_EXPIRED",
-                "Token " + token.id() + " expired " + ApproximateDuration.text(Duration.between(token.expires(), now))
+                "Token " + token.id() + " expired " + DurationText.format(Duration.between(token.expires(), now))
                         + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
                 "No member was reachable, so the expiry was checked against this host's clock, which reads "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "."));

@@ -1,5 +1,6 @@
 package io.quorlite.agent.join;
 
+import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.error.Suggestion;
@@ -85,7 +86,7 @@ final class Preconditions {
             throw new AgentException(
                     ExitCode.TOKEN,
                     "TOKEN_EXPIRED",
-                    "Token " + token.id() + " expired " + ApproximateDuration.text(ago) + " ago." + newTokenHint,
+                    "Token " + token.id() + " expired " + DurationText.format(ago) + " ago." + newTokenHint,
                     "");
         }
         if (token.isRevoked()) {
@@ -218,7 +219,7 @@ final class Preconditions {
             throw new AgentException(
                     ExitCode.PREFLIGHT,
                     "CLOCK_SKEW",
-                    "This host's clock is " + ApproximateDuration.text(Duration.ofMillis(Math.abs(ahead)))
+                    "This host's clock is " + DurationText.format(Duration.ofMillis(Math.abs(ahead)))
                             + (ahead > 0 ? " ahead of" : " behind")
                             + " the cluster's. The limit is 5 s, because certificates and leases depend on the clock.",
                     "Correct the clock, for example with chrony or systemd-timesyncd, then join again.");

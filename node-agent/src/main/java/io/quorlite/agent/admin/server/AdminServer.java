@@ -18,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.flow.AcceptLimit;
+import io.quorlite.server.internal.grpc.RejectionLog;
 import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,7 @@ public final class AdminServer implements AutoCloseable {
      */
     public static final String FORWARDED_FOR = "X-Forwarded-For-Member";
 
+    private static final int REJECTIONS_LOGGED_PER_MINUTE = 10;
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int BODY_BYTES_MAX = 64 << 10;
     /**
@@ -67,7 +70,8 @@ public final class AdminServer implements AutoCloseable {
     private final Routes routes;
     private final RequestTimeoutHandler.Limits timeouts;
     private final HandlerThreads threads = new HandlerThreads();
-    private final AdminRejectionLog rejections = new AdminRejectionLog(line -> LOG.info("{}", line));
+    private final RejectionLog rejections =
+            new RejectionLog(LOG, REJECTIONS_LOGGED_PER_MINUTE, Duration.ofMinutes(1), System::nanoTime);
     private final List<EventLoopGroup> loops = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
 
@@ -126,6 +130,13 @@ public final class AdminServer implements AutoCloseable {
         void prepare(Channel channel);
     }
 
+    private void logSuppressedRejections() {
+        long count = rejections.takeSuppressed();
+        if (count > 0) {
+            LOG.info("{} more admin requests were rejected in the last minute", count);
+        }
+    }
+
     private EventLoopGroup loop() {
         EventLoopGroup loop = EventLoops.start(1, "admin-io");
         loops.add(loop);
@@ -160,7 +171,7 @@ public final class AdminServer implements AutoCloseable {
         try {
             listening.add(bootstrap.bind(address).syncUninterruptibly().channel());
             if (unauthenticated != null) {
-                var unused = loop.scheduleAtFixedRate(rejections::endMinute, 1, 1, TimeUnit.MINUTES);
+                var unused = loop.scheduleAtFixedRate(this::logSuppressedRejections, 1, 1, TimeUnit.MINUTES);
             }
         } catch (Exception e) { // Netty rethrows checked exceptions undeclared
             throw new IOException("cannot listen on " + address + " for the admin API: " + e.getMessage(), e);

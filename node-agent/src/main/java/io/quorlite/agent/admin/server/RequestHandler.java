@@ -22,6 +22,7 @@ import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.ErrorReply;
 import io.quorlite.agent.http.Json;
+import io.quorlite.server.internal.grpc.RejectionLog;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -38,13 +39,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
      */
     static final AttributeKey<CallerCheck> CALLER_CHECK = AttributeKey.valueOf("admin-caller-check");
 
+    private static final int LOGGED_REQUEST_LENGTH_MAX = 100;
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
     private final Routes routes;
     private final HandlerThreads threads;
-    private final AdminRejectionLog rejections;
+    private final RejectionLog rejections;
 
-    RequestHandler(Routes routes, HandlerThreads threads, AdminRejectionLog rejections) {
+    RequestHandler(Routes routes, HandlerThreads threads, RejectionLog rejections) {
         this.routes = routes;
         this.threads = threads;
         this.rejections = rejections;
@@ -153,8 +155,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private AdminReply forbidden(AdminRequest request, String problem, String advice) {
-        rejections.rejected(
-                request.method() + " " + request.target(), request.caller().address(), problem);
+        String line = request.method() + " " + request.target();
+        rejections.log(
+                "admin request {} from {} rejected: {}",
+                line.length() <= LOGGED_REQUEST_LENGTH_MAX ? line : line.substring(0, LOGGED_REQUEST_LENGTH_MAX) + "…",
+                request.caller().address(),
+                problem);
         return error(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
     }
 
