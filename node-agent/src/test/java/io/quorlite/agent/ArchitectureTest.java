@@ -22,13 +22,14 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.quorlite.agent", importOptions = ImportOption.DoNotIncludeTests.class)
 @SingleJdk
 class ArchitectureTest {
-    /** The packages that each package may import, besides {@code error}. A name includes its subpackages. */
+    /** The packages that each package may import, besides {@code error} and {@code records}. A name includes its subpackages. */
     private static final String IMPORTS = """
             error:
             config:
             http:
             monitoring:
             pki:
+            records:
             recover:
             shell:
             warmup:
@@ -54,7 +55,7 @@ class ArchitectureTest {
     @ArchTest
     static void packagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
         IMPORTS.lines().forEach(line -> {
-            String[] names = packages(line + " error");
+            String[] names = packages(line + " error records");
             noClasses()
                     .that()
                     .resideInAPackage(names[0])

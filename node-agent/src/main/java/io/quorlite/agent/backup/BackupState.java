@@ -1,6 +1,6 @@
 package io.quorlite.agent.backup;
 
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.util.Optional;
@@ -50,10 +50,10 @@ public record BackupState(
      * for example because a later version wrote it.
      */
     public static BackupState of(Optional<SystemRecord> stored) {
-        return BackupRecordJson.read(stored, BackupState.class).orElse(NONE);
+        return RecordJson.readIfPossible(stored, BackupState.class).orElse(NONE);
     }
 
     Bytes encode() {
-        return Bytes.utf8(Json.write(this));
+        return RecordJson.write(this);
     }
 }

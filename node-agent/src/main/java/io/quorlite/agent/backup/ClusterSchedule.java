@@ -1,6 +1,6 @@
 package io.quorlite.agent.backup;
 
-import io.quorlite.agent.http.Json;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.util.Optional;
@@ -13,10 +13,11 @@ public record ClusterSchedule(boolean on, long everyMillis, int keep) {
     public static final String RECORD = "backup/schedule";
 
     public static Optional<ClusterSchedule> of(Optional<SystemRecord> stored) {
-        return BackupRecordJson.read(stored, ClusterSchedule.class).filter(one -> one.everyMillis > 0 && one.keep > 0);
+        return RecordJson.readIfPossible(stored, ClusterSchedule.class)
+                .filter(one -> one.everyMillis > 0 && one.keep > 0);
     }
 
     public Bytes encode() {
-        return Bytes.utf8(Json.write(this));
+        return RecordJson.write(this);
     }
 }

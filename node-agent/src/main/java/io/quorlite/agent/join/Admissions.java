@@ -10,9 +10,10 @@ import io.quorlite.agent.pki.KeyEncryptionKey;
 import io.quorlite.agent.pki.KeyEncryptionKeys;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.Pem;
-import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.RenewalSettings;
 import io.quorlite.agent.pki.Revocations;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.membership.ExpectedMembers;
@@ -131,7 +132,7 @@ public final class Admissions {
                     "");
         }
         CheckedRequest checked = CheckedRequest.of(request);
-        Commits.get(records.sync());
+        DatastoreWaits.awaitRepeatable(records.sync());
         requireLeading();
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             JoinGrant grant = attempt(checked, from, nowNanos);
@@ -183,7 +184,7 @@ public final class Admissions {
                     new Change(MemberAttributes.recordName(memberId), attributes(request, token.token(), expected)));
         }
         if (earlier == 0 || records.get(PendingJoin.recordName(memberId)).isPresent()) {
-            changes.add(new Change(PendingJoin.recordName(memberId), PkiRecordJson.write(joining(request, memberId))));
+            changes.add(new Change(PendingJoin.recordName(memberId), RecordJson.write(joining(request, memberId))));
         }
         List<Condition> conditions =
                 new ArrayList<>(List.of(new Condition(CONFLICT_RECORD, conflictVersion), token.unchanged()));
@@ -193,7 +194,7 @@ public final class Admissions {
             conditions.add(version.unchanged());
             changes.add(ClusterVersion.interrupted());
         }
-        if (!Commits.commit(records, new SystemTxn(conditions, changes))) {
+        if (!DatastoreWaits.awaitRepeatable(records.commit(new SystemTxn(conditions, changes)))) {
             return null;
         }
         LOG.info(

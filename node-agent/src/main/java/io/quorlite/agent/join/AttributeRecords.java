@@ -2,6 +2,7 @@ package io.quorlite.agent.join;
 
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.system.SystemRecord;
@@ -50,7 +51,7 @@ public final class AttributeRecords {
                     List.of(new SystemTxn.Condition(
                             name, read.map(SystemRecord::version).orElse(0L))),
                     List.of(new SystemTxn.Change(name, changed.encode())));
-            if (Commits.commit(records, txn)) {
+            if (DatastoreWaits.awaitRepeatable(records.commit(txn))) {
                 return;
             }
         }

@@ -1,8 +1,9 @@
 package io.quorlite.agent.join;
 
 import io.quorlite.agent.error.AgentException;
-import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.Revocations;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
@@ -97,7 +98,7 @@ public final class JoinReconciler implements AutoCloseable {
             return;
         }
         for (SystemRecord found : pendingJoins) {
-            PendingJoin joining = PkiRecordJson.read(found, PendingJoin.class);
+            PendingJoin joining = RecordJson.read(found, PendingJoin.class);
             Optional<Member> member = members.all().stream()
                     .filter(each -> each.id() == joining.id())
                     .findFirst();
@@ -145,7 +146,8 @@ public final class JoinReconciler implements AutoCloseable {
     private void complete(SystemRecord found, PendingJoin joining) {
         addAttempts.remove(joining.id());
         Condition unchanged = new Condition(found.name(), found.version());
-        if (Commits.commit(records, new SystemTxn(List.of(unchanged), List.of(new Change(found.name(), null))))) {
+        if (DatastoreWaits.awaitRepeatable(
+                records.commit(new SystemTxn(List.of(unchanged), List.of(new Change(found.name(), null)))))) {
             LOG.info("{} has joined", joining.name());
         }
     }
@@ -157,7 +159,7 @@ public final class JoinReconciler implements AutoCloseable {
     private void rollBack(SystemRecord found, PendingJoin joining, boolean inGroup) {
         addAttempts.remove(joining.id());
         if (inGroup) {
-            Commits.get(members.remove(joining.id()));
+            DatastoreWaits.awaitRepeatable(members.remove(joining.id()));
         }
         List<Condition> conditions = new ArrayList<>(List.of(new Condition(found.name(), found.version())));
         List<Change> changes = new ArrayList<>(
@@ -167,7 +169,7 @@ public final class JoinReconciler implements AutoCloseable {
             changes.add(token.to(token.token().without(joining.memberId())));
         });
         changes.addAll(new Revocations(records, clock).ofMember(joining.id(), "its join was taken back"));
-        if (Commits.commit(records, new SystemTxn(conditions, changes))) {
+        if (DatastoreWaits.awaitRepeatable(records.commit(new SystemTxn(conditions, changes)))) {
             LOG.info(
                     "node {} did not finish joining in time: it was removed, and its use of token {} was refunded",
                     joining.name(),

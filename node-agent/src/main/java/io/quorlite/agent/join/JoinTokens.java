@@ -4,9 +4,10 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.LeafIdentity;
-import io.quorlite.agent.pki.PkiRecordJson;
 import io.quorlite.agent.pki.Revocations;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.agent.token.JoinToken;
 import io.quorlite.agent.token.TokenId;
 import io.quorlite.agent.token.TokenSecret;
@@ -136,8 +137,8 @@ public final class JoinTokens {
             JoinToken token = generate(request, endpoints, now);
             String name = TokenRecord.recordName(token.id());
             List<Change> all = new ArrayList<>(changes);
-            all.add(new Change(name, PkiRecordJson.write(recordOf(token, request, now))));
-            if (Commits.commit(records, new SystemTxn(List.of(new Condition(name, 0)), all))) {
+            all.add(new Change(name, RecordJson.write(recordOf(token, request, now))));
+            if (DatastoreWaits.awaitRepeatable(records.commit(new SystemTxn(List.of(new Condition(name, 0)), all)))) {
                 return token;
             }
         }
@@ -184,7 +185,7 @@ public final class JoinTokens {
      * revoked, so that a removed member's tokens cannot be used to join.
      */
     private TokenRecord read(SystemRecord found) {
-        TokenRecord token = PkiRecordJson.read(found, TokenRecord.class);
+        TokenRecord token = RecordJson.read(found, TokenRecord.class);
         if (token.madeBy() == null || token.isRevoked()) {
             return token;
         }
@@ -225,7 +226,8 @@ public final class JoinTokens {
                 return found.token();
             }
             TokenRecord revoked = found.token().revokedAt(clock.instant().getEpochSecond());
-            if (Commits.commit(records, new SystemTxn(List.of(found.unchanged()), List.of(found.to(revoked))))) {
+            if (DatastoreWaits.awaitRepeatable(
+                    records.commit(new SystemTxn(List.of(found.unchanged()), List.of(found.to(revoked)))))) {
                 return revoked;
             }
         }
@@ -246,7 +248,7 @@ public final class JoinTokens {
         }
 
         Change to(TokenRecord changed) {
-            return new Change(read.name(), PkiRecordJson.write(changed));
+            return new Change(read.name(), RecordJson.write(changed));
         }
     }
 

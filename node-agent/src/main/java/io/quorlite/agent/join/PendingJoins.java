@@ -1,6 +1,7 @@
 package io.quorlite.agent.join;
 
-import io.quorlite.agent.pki.PkiRecordJson;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -20,7 +21,7 @@ public final class PendingJoins {
 
     List<PendingJoin> all() {
         return records.list(PendingJoin.RECORDS).stream()
-                .map(found -> PkiRecordJson.read(found, PendingJoin.class))
+                .map(found -> RecordJson.read(found, PendingJoin.class))
                 .toList();
     }
 
@@ -52,9 +53,9 @@ public final class PendingJoins {
                     List.of(new SystemTxn.Condition(name, found.get().version())),
                     List.of(new SystemTxn.Change(
                             name,
-                            PkiRecordJson.write(PkiRecordJson.read(found.get(), PendingJoin.class)
+                            RecordJson.write(RecordJson.read(found.get(), PendingJoin.class)
                                     .expired()))));
-            if (Commits.commit(records, txn)) {
+            if (DatastoreWaits.awaitRepeatable(records.commit(txn))) {
                 return;
             }
             found = records.get(name);

@@ -1,5 +1,6 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
@@ -118,7 +119,7 @@ public final class CaRecords {
     public List<X509Certificate> trusted() {
         List<X509Certificate> trustedCas = new ArrayList<>();
         for (SystemRecord found : records.list(CA_RECORDS)) {
-            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            CaRecord ca = RecordJson.read(found, CaRecord.class);
             trustedCas.add(ca.state() == State.SIGNS ? 0 : trustedCas.size(), ca.parsed());
         }
         return trustedCas;
@@ -139,7 +140,7 @@ public final class CaRecords {
 
     private Optional<CaRecord> signingRecord() {
         return records.list(CA_RECORDS).stream()
-                .map(found -> PkiRecordJson.read(found, CaRecord.class))
+                .map(found -> RecordJson.read(found, CaRecord.class))
                 .filter(ca -> ca.state() == State.SIGNS)
                 .findFirst();
     }
@@ -202,7 +203,7 @@ public final class CaRecords {
      */
     Optional<ClusterCa> decryptCa(SpkiPin pin, List<KeyEncryptionKey> keks) throws CertificateException {
         CaRecord ca = records.get(recordName(pin))
-                .map(found -> PkiRecordJson.read(found, CaRecord.class))
+                .map(found -> RecordJson.read(found, CaRecord.class))
                 .orElse(null);
         for (KeyEncryptionKey kek : keks) {
             if (ca != null && ca.isDecryptableBy(kek)) {
@@ -225,7 +226,7 @@ public final class CaRecords {
     /** Returns the ID of the member whose directory stores the certificate's private key, or empty if unknown. */
     public OptionalLong owningMember(X509Certificate certificate) {
         String keptBy = records.get(IssuedCertificate.RECORDS + DenyList.serial(certificate))
-                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class).keptBy())
+                .map(found -> RecordJson.read(found, IssuedCertificate.class).keptBy())
                 .orElse(null);
         return keptBy == null ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(keptBy, 16));
     }
@@ -242,7 +243,7 @@ public final class CaRecords {
     /** Returns all issued certificates that the cluster metadata still lists, ordered by serial number. */
     public List<IssuedCertificate> issued() {
         return records.list(IssuedCertificate.RECORDS).stream()
-                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class))
+                .map(found -> RecordJson.read(found, IssuedCertificate.class))
                 .toList();
     }
 }

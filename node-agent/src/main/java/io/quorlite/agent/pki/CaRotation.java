@@ -2,6 +2,8 @@ package io.quorlite.agent.pki;
 
 import io.quorlite.agent.pki.CaRecords.CaRecord;
 import io.quorlite.agent.pki.CaRecords.State;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.DaemonThreads;
@@ -146,7 +148,7 @@ public final class CaRotation implements AutoCloseable {
      */
     public void start(@Nullable ClusterCa next, long clusterId, Duration keepOld)
             throws IOException, CertificateException {
-        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the cluster metadata");
         SpkiPin old = new CaRecords(records)
                 .signingPin()
                 .orElseThrow(() -> new IllegalStateException("this cluster has no CA"));
@@ -171,12 +173,12 @@ public final class CaRotation implements AutoCloseable {
         SystemTxn txn = new SystemTxn(
                 List.of(new Condition(RECORD, 0), unchanged(CaRecords.recordName(old))),
                 List.of(
-                        new Change(RECORD, PkiRecordJson.write(rotation)),
+                        new Change(RECORD, RecordJson.write(rotation)),
                         new Change(
                                 CaRecords.recordName(newCa.pin()),
-                                PkiRecordJson.write(CaRecords.encrypted(newCa, nextKek.key(), State.BELIEVED)
+                                RecordJson.write(CaRecords.encrypted(newCa, nextKek.key(), State.BELIEVED)
                                         .with(nextKek.shares())))));
-        if (!DatastoreWaits.get(records.commit(txn), "storing the new CA")) {
+        if (!DatastoreWaits.awaitOrThrowIo(records.commit(txn), "storing the new CA")) {
             throw new IllegalStateException("a CA rotation is already in progress");
         }
         LOG.info("CA rotation started: {} will replace {}", rotation.to(), rotation.from());
@@ -189,13 +191,13 @@ public final class CaRotation implements AutoCloseable {
      * @throws IllegalStateException if no rotation is in progress; a completed rotation cannot be undone
      */
     public void undo() throws IOException {
-        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the cluster metadata");
         SystemRecord found = records.get(RECORD)
                 .orElseThrow(() -> new IllegalStateException(
                         "no CA rotation is in progress; a completed rotation cannot be undone"));
-        Rotation rotation = PkiRecordJson.read(found, Rotation.class);
+        Rotation rotation = RecordJson.read(found, Rotation.class);
         Rotation back = rotation.reversed();
-        if (!DatastoreWaits.get(records.commit(step(found, back, false)), "reversing the CA rotation")) {
+        if (!DatastoreWaits.awaitOrThrowIo(records.commit(step(found, back, false)), "reversing the CA rotation")) {
             throw new IllegalStateException(
                     "the CA rotation advanced concurrently and was not reversed; check its status and retry");
         }
@@ -216,7 +218,7 @@ public final class CaRotation implements AutoCloseable {
 
     public Optional<Progress> progress() {
         return records.get(RECORD).map(found -> {
-            Rotation rotation = PkiRecordJson.read(found, Rotation.class);
+            Rotation rotation = RecordJson.read(found, Rotation.class);
             return new Progress(
                     rotation.phase(),
                     rotation.from(),
@@ -235,7 +237,7 @@ public final class CaRotation implements AutoCloseable {
      */
     static Optional<SpkiPin> issuerDuringGrace(SystemRecords records) {
         return records.get(RECORD)
-                .map(found -> PkiRecordJson.read(found, Rotation.class))
+                .map(found -> RecordJson.read(found, Rotation.class))
                 .filter(rotation -> rotation.phase() == Phase.BELIEVE && rotation.trusted())
                 .map(rotation -> SpkiPin.parse(rotation.to()));
     }
@@ -266,7 +268,7 @@ public final class CaRotation implements AutoCloseable {
         if (found == null || !isLeader.getAsBoolean()) {
             return;
         }
-        Rotation rotation = PkiRecordJson.read(found, Rotation.class);
+        Rotation rotation = RecordJson.read(found, Rotation.class);
         if (!waitingFor(rotation).isEmpty()) {
             keys.share(unrevokedMembers());
             return;
@@ -277,7 +279,7 @@ public final class CaRotation implements AutoCloseable {
             commitStep(
                     new SystemTxn(
                             List.of(new Condition(found.name(), found.version())),
-                            List.of(new Change(RECORD, PkiRecordJson.write(trusted)))),
+                            List.of(new Change(RECORD, RecordJson.write(trusted)))),
                     "CA rotation: all members trust the new CA " + rotation.to()
                             + "; clients need new certificate files by " + Instant.ofEpochSecond(trusted.dropAfter()));
         } else if (now < rotation.dropAfter()) {
@@ -294,7 +296,7 @@ public final class CaRotation implements AutoCloseable {
     }
 
     private void commitStep(SystemTxn txn, String what) throws IOException {
-        if (DatastoreWaits.get(records.commit(txn), "advancing the CA rotation")) {
+        if (DatastoreWaits.awaitOrThrowIo(records.commit(txn), "advancing the CA rotation")) {
             LOG.info(what);
         }
     }
@@ -309,13 +311,13 @@ public final class CaRotation implements AutoCloseable {
         List<Condition> conditions =
                 List.of(new Condition(found.name(), found.version()), unchanged(from), unchanged(to));
         List<Change> changes = new ArrayList<>();
-        changes.add(new Change(RECORD, last ? null : PkiRecordJson.write(next)));
-        changes.add(new Change(
-                from, last ? null : PkiRecordJson.write(caRecord(from).in(State.BELIEVED))));
+        changes.add(new Change(RECORD, last ? null : RecordJson.write(next)));
+        changes.add(
+                new Change(from, last ? null : RecordJson.write(caRecord(from).in(State.BELIEVED))));
         CaRecord signs = caRecord(to).in(State.SIGNS);
         // after the last step every member has stored the key-encryption key, so delete the copies encrypted for each
         // member
-        changes.add(new Change(to, PkiRecordJson.write(last ? signs.with(null) : signs)));
+        changes.add(new Change(to, RecordJson.write(last ? signs.with(null) : signs)));
         return new SystemTxn(conditions, changes);
     }
 
@@ -325,7 +327,7 @@ public final class CaRotation implements AutoCloseable {
 
     private CaRecord caRecord(String name) {
         return records.get(name)
-                .map(found -> PkiRecordJson.read(found, CaRecord.class))
+                .map(found -> RecordJson.read(found, CaRecord.class))
                 .orElseThrow(() -> new IllegalStateException("the system record " + name + " is missing"));
     }
 

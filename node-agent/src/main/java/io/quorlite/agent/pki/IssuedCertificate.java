@@ -1,5 +1,6 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.system.SystemTxn;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -47,6 +48,6 @@ public record IssuedCertificate(
      * certificate is used.
      */
     SystemTxn.Change recordChange() {
-        return new SystemTxn.Change(RECORDS + serial, PkiRecordJson.write(this));
+        return new SystemTxn.Change(RECORDS + serial, RecordJson.write(this));
     }
 }

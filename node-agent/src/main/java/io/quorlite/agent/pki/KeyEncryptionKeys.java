@@ -2,6 +2,8 @@ package io.quorlite.agent.pki;
 
 import io.quorlite.agent.pki.CaRecords.CaRecord;
 import io.quorlite.agent.pki.CaRecords.State;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -46,7 +48,7 @@ public final class KeyEncryptionKeys {
      */
     public KeyEncryptionKey signing() throws IOException, CertificateException {
         for (SystemRecord found : records.list(CaRecords.CA_RECORDS)) {
-            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            CaRecord ca = RecordJson.read(found, CaRecord.class);
             if (ca.state() == State.SIGNS) {
                 return find(ca).orElseThrow(() -> new CertificateException(
                         "cannot decrypt the CA private key with any key-encryption key in pki/kek"));
@@ -67,7 +69,7 @@ public final class KeyEncryptionKeys {
         List<SystemRecord> all = records.list(CaRecords.CA_RECORDS);
         KeyEncryptionKey signing = null;
         for (SystemRecord each : all) {
-            CaRecord ca = PkiRecordJson.read(each, CaRecord.class);
+            CaRecord ca = RecordJson.read(each, CaRecord.class);
             Optional<KeyEncryptionKey> found = find(ca);
             KeyEncryptionKey key = (found.isPresent() ? found : fromShare(ca)).orElse(null);
             if (key == null) {
@@ -144,7 +146,7 @@ public final class KeyEncryptionKeys {
         List<Condition> conditions = new ArrayList<>();
         List<Change> changes = new ArrayList<>();
         for (SystemRecord found : all) {
-            CaRecord ca = PkiRecordJson.read(found, CaRecord.class);
+            CaRecord ca = RecordJson.read(found, CaRecord.class);
             KeyEncryptionKey key = find(ca).orElse(null);
             if (key == null || all.size() == 1) {
                 continue;
@@ -152,11 +154,11 @@ public final class KeyEncryptionKeys {
             Map<String, KeyShare> shares = shares(key, members, ca.sharesOrNone());
             if (!shares.equals(ca.sharesOrNone())) {
                 conditions.add(new Condition(found.name(), found.version()));
-                changes.add(new Change(found.name(), PkiRecordJson.write(ca.with(shares))));
+                changes.add(new Change(found.name(), RecordJson.write(ca.with(shares))));
             }
         }
         if (!changes.isEmpty()) {
-            DatastoreWaits.get(
+            DatastoreWaits.awaitOrThrowIo(
                     records.commit(new SystemTxn(conditions, changes)),
                     "distributing the CAs' key-encryption keys to the members");
         }

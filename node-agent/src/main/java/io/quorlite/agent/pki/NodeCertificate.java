@@ -1,5 +1,6 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
 import java.security.cert.X509Certificate;
@@ -69,7 +70,7 @@ public record NodeCertificate(
      */
     static Optional<NodeCertificate> find(SystemRecords records, long memberId) {
         return records.get(RECORDS + LeafIdentity.hex(memberId))
-                .map(found -> PkiRecordJson.read(found, NodeCertificate.class));
+                .map(found -> RecordJson.read(found, NodeCertificate.class));
     }
 
     /**
@@ -78,7 +79,7 @@ public record NodeCertificate(
      */
     public static List<NodeCertificate> all(SystemRecords records) {
         return records.list(RECORDS).stream()
-                .map(found -> PkiRecordJson.read(found, NodeCertificate.class).withStart(records))
+                .map(found -> RecordJson.read(found, NodeCertificate.class).withStart(records))
                 .toList();
     }
 
@@ -92,7 +93,7 @@ public record NodeCertificate(
             return this;
         }
         long start = records.get(IssuedCertificate.RECORDS + serial)
-                .map(found -> PkiRecordJson.read(found, IssuedCertificate.class).notBeforeSeconds())
+                .map(found -> RecordJson.read(found, IssuedCertificate.class).notBeforeSeconds())
                 .orElse(notAfterSeconds);
         return new NodeCertificate(memberId, name, serial, notAfterSeconds, issuer, believed, start, key);
     }
@@ -108,6 +109,6 @@ public record NodeCertificate(
     }
 
     SystemTxn.Change recordChange() {
-        return new SystemTxn.Change(RECORDS + memberId, PkiRecordJson.write(this));
+        return new SystemTxn.Change(RECORDS + memberId, RecordJson.write(this));
     }
 }

@@ -2,6 +2,8 @@ package io.quorlite.agent.pki;
 
 import io.quorlite.agent.pki.CaRecords.Issue;
 import io.quorlite.agent.pki.CaRecords.State;
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemRecord;
@@ -161,7 +163,7 @@ public final class NodeSecurity implements AutoCloseable {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
         if (records.get(denied).isPresent()) {
             SystemTxn txn = new SystemTxn(List.of(), List.of(new SystemTxn.Change(denied, null)));
-            DatastoreWaits.get(records.commit(txn), "lifting the first member's revocation");
+            DatastoreWaits.awaitOrThrowIo(records.commit(txn), "lifting the first member's revocation");
         }
     }
 
@@ -200,8 +202,8 @@ public final class NodeSecurity implements AutoCloseable {
         if (records.get(name).isEmpty()) {
             unchanged.add(new Condition(name, 0));
         }
-        changes.add(new SystemTxn.Change(name, PkiRecordJson.write(CaRecords.encrypted(ca, kek, State.SIGNS))));
-        DatastoreWaits.get(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
+        changes.add(new SystemTxn.Change(name, RecordJson.write(CaRecords.encrypted(ca, kek, State.SIGNS))));
+        DatastoreWaits.awaitOrThrowIo(records.commit(new SystemTxn(unchanged, changes)), "storing the cluster's CA");
     }
 
     private Credentials issue(
@@ -214,7 +216,7 @@ public final class NodeSecurity implements AutoCloseable {
         KeyPair keys = LeafCertificates.newKeys();
         Issue issue =
                 new CaRecords(records).issue(kek, keys.getPublic(), holder, self.memberId(), settings, clock.instant());
-        DatastoreWaits.get(
+        DatastoreWaits.awaitOrThrowIo(
                 records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))),
                 "recording the certificate of " + holder.name());
         Credentials credentials = new Credentials(keys.getPrivate(), issue.chain());

@@ -1,6 +1,7 @@
 package io.quorlite.agent.pki;
 
 import io.quorlite.agent.pki.CaRecords.Issue;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.system.SystemTxn;
@@ -197,7 +198,7 @@ final class Renewal implements AutoCloseable {
     synchronized void check() throws IOException, CertificateException {
         // Catch up with the cluster first: stale local metadata, for example at startup, could make this node trust a
         // dropped CA again.
-        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the cluster metadata");
         updateTrustedCas(caRecords.trusted());
         warnOfCaExpiry();
         Set<String> decryptableCas =
@@ -207,7 +208,7 @@ final class Renewal implements AutoCloseable {
         publish(decryptableCas);
         List<SystemTxn.Change> deletions = new Revocations(records, clock).expiredDeletions();
         if (!deletions.isEmpty()) {
-            DatastoreWaits.get(
+            DatastoreWaits.awaitOrThrowIo(
                     records.commit(new SystemTxn(List.of(), deletions)),
                     "deleting the records of expired certificates");
         }
@@ -217,7 +218,7 @@ final class Renewal implements AutoCloseable {
     }
 
     synchronized void renewAll() throws IOException, CertificateException {
-        DatastoreWaits.get(records.sync(), "reading the cluster metadata");
+        DatastoreWaits.awaitOrThrowIo(records.sync(), "reading the cluster metadata");
         Set<String> decryptableCas = storeKeys();
         IOException failure = renew(credentials -> true);
         publish(decryptableCas);
@@ -289,7 +290,7 @@ final class Renewal implements AutoCloseable {
         }
         NodeCertificate now = NodeCertificate.of(self, identity, presented).limitedToCas(decryptableCas);
         if (!NodeCertificate.find(records, self.memberId()).equals(Optional.of(now))) {
-            DatastoreWaits.get(
+            DatastoreWaits.awaitOrThrowIo(
                     records.commit(new SystemTxn(List.of(), List.of(now.recordChange()))),
                     "publishing this node's certificate to the cluster");
         }
@@ -419,7 +420,7 @@ final class Renewal implements AutoCloseable {
         // write the key before recording the certificate; otherwise each retry on a full disk would add an unused
         // certificate to the cluster metadata
         directory.prepare(holder.role(), keys.getPrivate());
-        DatastoreWaits.get(
+        DatastoreWaits.awaitOrThrowIo(
                 records.commit(new SystemTxn(List.of(), List.of(issue.remembered()))), "recording a new certificate");
         Credentials renewed = new Credentials(keys.getPrivate(), issue.chain());
         directory.store(holder.role(), renewed);

@@ -1,5 +1,7 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.records.DatastoreWaits;
+import io.quorlite.agent.records.RecordJson;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
@@ -114,13 +116,13 @@ public final class Revocations {
     public OptionalLong revokedSince(long memberId) {
         return records.get(DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(memberId))
                 .map(found ->
-                        OptionalLong.of(PkiRecordJson.read(found, Revoked.class).at()))
+                        OptionalLong.of(RecordJson.read(found, Revoked.class).at()))
                 .orElse(OptionalLong.empty());
     }
 
     /** Revokes a member's ID and certificates, and blocks until the revocation is committed. */
     public void revokeMember(long memberId, String reason) throws IOException {
-        DatastoreWaits.get(
+        DatastoreWaits.awaitOrThrowIo(
                 records.commit(new SystemTxn(List.of(), ofMember(memberId, reason))), "revoking certificates");
     }
 
@@ -165,7 +167,7 @@ public final class Revocations {
     }
 
     private Bytes value(@Nullable String name, String reason, long notAfter) {
-        return PkiRecordJson.write(
+        return RecordJson.write(
                 new Revoked(name == null ? "" : name, reason, clock.instant().getEpochSecond(), notAfter));
     }
 }

@@ -6,6 +6,7 @@ import io.quorlite.agent.backup.BackupStatus;
 import io.quorlite.agent.backup.ClusterSchedule;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.system.SystemTxn;
 import java.time.Duration;
@@ -75,7 +76,7 @@ public final class BackupScheduleRoute {
                     "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
         }
         ClusterSchedule next = new ClusterSchedule(change.on() == null ? known.on() : change.on(), everyMillis, keep);
-        var unusedOutcome = ClusterWaits.awaitResult(
+        var unusedOutcome = DatastoreWaits.awaitResult(
                 records.commit(SystemTxn.put(ClusterSchedule.RECORD, next.encode())), "saving the backup schedule");
         return scheduleResponse();
     }

@@ -12,6 +12,7 @@ import io.quorlite.agent.pki.IssuedCertificate;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.Revocations;
 import io.quorlite.agent.pki.SpkiPin;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.roles.QuorumGuard;
 import io.quorlite.system.SystemTxn;
@@ -220,7 +221,7 @@ public final class CertificateOperations {
             // If the revoked member was the leader that received this request, the other members may have closed its
             // connections before it could respond.
             boolean done = e.code().equals(AdminClient.NO_ANSWER)
-                    && ClusterWaits.waitUntil(
+                    && DatastoreWaits.waitUntil(
                             () -> revocations.revokedSince(member.get().id()).isPresent(), LOST_RESPONSE_WAIT);
             if (!done) {
                 throw e;
@@ -292,7 +293,7 @@ public final class CertificateOperations {
     private void commitAll(Supplier<List<SystemTxn.Change>> pendingChanges) throws Exception {
         for (List<SystemTxn.Change> now = pendingChanges.get(); !now.isEmpty(); now = pendingChanges.get()) {
             List<SystemTxn.Change> some = now.subList(0, Math.min(now.size(), SystemTxn.CHANGES_MAX));
-            ClusterWaits.awaitResult(node.records().commit(new SystemTxn(List.of(), some)), "revoking certificates");
+            DatastoreWaits.awaitResult(node.records().commit(new SystemTxn(List.of(), some)), "revoking certificates");
         }
     }
 }

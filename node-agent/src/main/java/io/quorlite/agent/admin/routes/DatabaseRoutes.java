@@ -6,6 +6,7 @@ import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatastoreException;
@@ -56,7 +57,7 @@ public final class DatabaseRoutes {
 
     private Object drop(AdminRequest request) throws InterruptedException {
         String name = request.parameter("name");
-        if (!ClusterWaits.awaitResult(databases.drop(name), "dropping database " + name)) {
+        if (!DatastoreWaits.awaitResult(databases.drop(name), "dropping database " + name)) {
             throw missing(name);
         }
         return new Names(databases.names());

@@ -7,6 +7,7 @@ import io.quorlite.agent.admin.routes.StoredEvents.Found;
 import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
@@ -114,7 +115,7 @@ public final class EventsCleanup {
         if (limit <= 0) {
             return new Read(0, List.of(), true);
         }
-        return ClusterWaits.awaitResult(
+        return DatastoreWaits.awaitResult(
                 store.range(Op.Range.of(range, 0, limit), ReadLevel.LINEARIZABLE, Listing::new), "listing events");
     }
 
@@ -160,7 +161,7 @@ public final class EventsCleanup {
                     .map(lease -> store.leaseTimeToLive(lease, false))
                     .toList();
             for (CompletableFuture<LeaseStatus> lookup : lookups) {
-                LeaseStatus status = ClusterWaits.awaitResult(lookup, "reading the TTLs of the events' leases");
+                LeaseStatus status = DatastoreWaits.awaitResult(lookup, "reading the TTLs of the events' leases");
                 secondsLeft.put(status.id(), status.remainingSeconds());
             }
         }
@@ -188,7 +189,7 @@ public final class EventsCleanup {
 
     private TxnResult runDeletion(Txn txn, int before) throws InterruptedException {
         try {
-            return ClusterWaits.awaitResult(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
+            return DatastoreWaits.awaitResult(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
         } catch (AgentException e) {
             throw new AgentException(
                     e.exitCode(),

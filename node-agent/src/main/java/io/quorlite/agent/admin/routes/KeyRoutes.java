@@ -6,6 +6,7 @@ import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.KeyText;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.mvcc.Bytes;
@@ -159,7 +160,7 @@ public final class KeyRoutes {
     private Object value(AdminRequest request) throws InterruptedException {
         Bytes key = KeyText.parse(text(request, "key"));
         Op.Range range = Op.Range.of(KeyRange.single(key), number(request, "revision", 0), 1);
-        RangeResult result = ClusterWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
+        RangeResult result = DatastoreWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
         if (result.kvs().isEmpty()) {
             throw new AgentException(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
         }
@@ -173,7 +174,7 @@ public final class KeyRoutes {
 
     private <T> T read(AdminRequest request, long limit, Supplier<RangeSink<T>> sink) throws InterruptedException {
         Op.Range range = Op.Range.of(keys(request), number(request, "revision", 0), limit);
-        return ClusterWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
+        return DatastoreWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE, sink), "reading keys");
     }
 
     /** Returns the range of keys that have the request's {@code prefix} and come after its {@code after} cursor. */

@@ -7,6 +7,7 @@ import io.quorlite.agent.admin.server.AdminRequest;
 import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -83,11 +84,11 @@ public final class KeyRows {
         long compacted = store.status().compactRevision();
         if (limit < 1) {
             // limit=0 requests only the current and compaction revisions; the store would treat it as no limit
-            long revision = ClusterWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
+            long revision = DatastoreWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             return new KeyPage.Writer().end(revision, compacted, 0, false);
         }
         Op.Range range = Op.Range.of(KeyRoutes.keys(request), requestedRevision, limit);
-        return ClusterWaits.awaitResult(
+        return DatastoreWaits.awaitResult(
                 store.range(range, ReadLevel.LINEARIZABLE, () -> new RangeSink<Bytes>() {
                     private final KeyPage.Writer rows = new KeyPage.Writer();
 
@@ -115,7 +116,7 @@ public final class KeyRows {
      */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
-            long newest = ClusterWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
+            long newest = DatastoreWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
                 throw new AgentException(
                         ExitCode.USAGE,

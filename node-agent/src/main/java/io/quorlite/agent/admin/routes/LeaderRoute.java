@@ -9,6 +9,7 @@ import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.AdminResponse;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.Objects;
@@ -120,9 +121,9 @@ final class LeaderRoute {
      * @return this member's Raft status after another member has become the leader
      */
     ReplicationStatus transferLeadership(long memberId) throws InterruptedException {
-        ClusterWaits.awaitResult(node.store().transferLeadership(memberId), "transferring leadership");
+        DatastoreWaits.awaitResult(node.store().transferLeadership(memberId), "transferring leadership");
         AtomicReference<ReplicationStatus> seen = new AtomicReference<>();
-        ClusterWaits.await("another node to become the leader", () -> {
+        DatastoreWaits.await("another node to become the leader", () -> {
             ReplicationStatus status = raftStatus.get();
             seen.set(status);
             return status.leaderId() != 0 && status.leaderId() != status.memberId();

@@ -11,6 +11,7 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.join.AttributeRecords;
 import io.quorlite.agent.join.PendingJoin;
 import io.quorlite.agent.join.PendingJoins;
+import io.quorlite.agent.records.DatastoreWaits;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.replication.Member;
@@ -78,7 +79,7 @@ final class MemberOperations {
             } catch (AgentException e) {
                 boolean gone = e.code().equals(AdminClient.NO_ANSWER)
                         && target.isPresent()
-                        && ClusterWaits.waitUntil(
+                        && DatastoreWaits.waitUntil(
                                 () -> find(NodeRecord.hex(target.get().id())).isEmpty(), LOST_RESPONSE_WAIT);
                 if (!gone) {
                     throw e;
@@ -104,7 +105,7 @@ final class MemberOperations {
         }
         joiningNodes.cancel(target.id());
         try {
-            ClusterWaits.awaitResult(node.members().remove(target.id()), "removing " + target.name());
+            DatastoreWaits.awaitResult(node.members().remove(target.id()), "removing " + target.name());
         } catch (AgentException e) {
             if (e.code().equals(DatastoreException.Kind.MEMBERSHIP.name()) && !request.flag("force")) {
                 // check the quorum again: if a voter has failed meanwhile, this check throws a clearer error
@@ -126,7 +127,7 @@ final class MemberOperations {
      */
     private Object cancelJoin(PendingJoin joining) throws Exception {
         joiningNodes.cancel(joining.id());
-        ClusterWaits.await(
+        DatastoreWaits.await(
                 "the pending join of " + joining.name() + " to be cancelled",
                 () -> !joiningNodes.isJoining(joining.id()));
         return result(joining.memberId(), joining.name(), "removed");
@@ -145,7 +146,7 @@ final class MemberOperations {
         if (requestedRole == null) {
             return result(target, "auto");
         }
-        boolean reached = ClusterWaits.waitUntil(() -> roleOf(target.id()) == requestedRole || !leads());
+        boolean reached = DatastoreWaits.waitUntil(() -> roleOf(target.id()) == requestedRole || !leads());
         return result(target, reached ? word.toLowerCase(Locale.ROOT) : "pending");
     }
 
@@ -164,7 +165,7 @@ final class MemberOperations {
         guard.require(QuorumGuard.Action.DEMOTE, target, request.flag("force"));
         draining(target, true);
         boolean done =
-                ClusterWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
+                DatastoreWaits.waitUntil(() -> roleOf(target.id()) != Role.VOTER && !isLeader(target.id()) || !leads());
         return result(target, done ? "drained" : "draining");
     }
 

@@ -1,4 +1,4 @@
-package io.quorlite.agent.pki;
+package io.quorlite.agent.records;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -6,22 +6,24 @@ import com.google.gson.JsonParseException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
- * Encodes and decodes the JSON system records (replicated cluster metadata) for certificates and joins. Unknown fields
- * are ignored; missing fields become null, 0 or false. Thread-safe.
+ * Encodes and decodes the agent's system records (replicated cluster metadata) as JSON. Unknown fields are ignored;
+ * missing fields become null, 0 or false. Every release reads a 64-bit integer both as a number and as a string;
+ * release 0.2 wrote strings in the records about backups. Thread-safe.
  */
-public final class PkiRecordJson {
+public final class RecordJson {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
-    private PkiRecordJson() {}
+    private RecordJson() {}
 
     public static Bytes write(Object value) {
         return Bytes.utf8(GSON.toJson(value));
     }
 
     /**
-     * Decodes a record that {@link #write} encoded.
+     * Decodes a record.
      *
      * @throws IllegalArgumentException if the record is empty or malformed
      */
@@ -35,5 +37,14 @@ public final class PkiRecordJson {
             throw new IllegalArgumentException("the system record " + systemRecord.name() + " is corrupt", e);
         }
         throw new IllegalArgumentException("the system record " + systemRecord.name() + " is empty");
+    }
+
+    /** Returns the decoded record, or empty if it is missing or in a format that this version cannot read. */
+    public static <T> Optional<T> readIfPossible(Optional<SystemRecord> stored, Class<T> type) {
+        try {
+            return stored.map(systemRecord -> read(systemRecord, type));
+        } catch (IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
     }
 }
