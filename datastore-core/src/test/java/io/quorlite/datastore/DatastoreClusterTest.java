@@ -1,8 +1,8 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

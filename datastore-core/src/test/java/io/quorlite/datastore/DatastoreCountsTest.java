@@ -10,6 +10,7 @@ import io.quorlite.mvcc.Txn;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +82,7 @@ class DatastoreCountsTest {
                 .containsExactly(1L, 2L, 0L);
 
         get(store.grantLease(0, 1));
-        LoopbackCluster.await("the end of the lease", () -> counts.leasesExpired() == 1);
+        Polling.await("the end of the lease", () -> counts.leasesExpired() == 1);
         assertThat(counts.leasesRevoked()).isEqualTo(2);
     }
 
@@ -98,7 +99,7 @@ class DatastoreCountsTest {
         assertThat(counts.replication().entries()).isPositive();
         assertThat(counts.leaderChanges()).isEqualTo(1);
         // The store proposes system records at startup.
-        LoopbackCluster.await("an end of what is pending", () -> counts.proposalsPending() == 0);
+        Polling.await("an end of what is pending", () -> counts.proposalsPending() == 0);
         assertThat(counts.proposalsFailed()).isZero();
     }
 
@@ -115,7 +116,7 @@ class DatastoreCountsTest {
 
             assertThat(alone.counts().proposalsFailed()).isEqualTo(1);
             assertThat(alone.counts().leaderChanges()).isZero();
-            LoopbackCluster.await(
+            Polling.await(
                     "the other one was called",
                     () -> alone.counts().replication().peers().stream().anyMatch(peer -> peer.failures() > 0));
         }

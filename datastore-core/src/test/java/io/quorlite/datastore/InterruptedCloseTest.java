@@ -1,5 +1,6 @@
 package io.quorlite.datastore;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -175,13 +176,5 @@ class InterruptedCloseTest {
 
     private interface Level {
         boolean reached();
-    }
-
-    private static void await(String what, Level level) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!level.reached()) {
-            assertThat(System.nanoTime()).as("waiting for %s", what).isLessThan(deadline);
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
     }
 }

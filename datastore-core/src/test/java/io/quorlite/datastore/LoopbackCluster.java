@@ -1,5 +1,7 @@
 package io.quorlite.datastore;
 
+import static io.quorlite.testing.Polling.await;
+
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.replication.PeerAddress;
@@ -9,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -142,17 +143,6 @@ public final class LoopbackCluster implements AutoCloseable {
 
     public static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Polls until the condition is true, and fails at the deadline. */
-    public static void await(String what, Callable<Boolean> level) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-        while (!level.call()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("no " + what + " within " + DEADLINE_SECONDS + " s");
-            }
-            Thread.sleep(20);
-        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.testing.Polling.await;
 
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.jdbc.session.Condition;

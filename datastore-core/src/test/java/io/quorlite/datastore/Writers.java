@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.SafetyVerdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class Writers {
     /** Waits until {@code count} more writes are acknowledged. */
     public void awaitAcknowledged(int count) throws Exception {
         int before = acknowledged().size();
-        LoopbackCluster.await(count + " more writes", () -> acknowledged().size() >= before + count);
+        Polling.await(count + " more writes", () -> acknowledged().size() >= before + count);
     }
 
     /** Stops the clients and returns the keys whose writes were acknowledged. */

@@ -1,6 +1,6 @@
 package io.quorlite.internal.concurrent;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

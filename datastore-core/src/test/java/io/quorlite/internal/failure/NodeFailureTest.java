@@ -30,6 +30,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.Replication;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -75,7 +76,7 @@ class NodeFailureTest {
             assertThatThrownBy(() -> replica(log).apply(List.of(new CommittedEntry(1, 1, new byte[0]))))
                     .isInstanceOf(DatastoreException.class);
             assertThatThrownBy(() -> replica(log).persist()).isInstanceOf(DatastoreException.class);
-            LoopbackCluster.await("leaving the group", () -> log.closed);
+            Polling.await("leaving the group", () -> log.closed);
         }
     }
 

@@ -24,6 +24,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -135,7 +136,7 @@ class FullDiskTest {
     @Test
     void diskFullErrorStopsMemberAndReleasesReserve() throws Exception {
         Path reserve = temp.resolve("reserve");
-        LoopbackCluster.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
+        Polling.await("a reserve", () -> Files.exists(reserve) && Files.size(reserve) > 0);
         CompletableFuture<Void> terminated = store.terminated();
 
         DatastoreAccess.node(store).replica().fatal(new IOException("No space left on device"));
@@ -154,7 +155,7 @@ class FullDiskTest {
 
     private void free(long bytes, Room expected) throws Exception {
         volume.free = bytes;
-        LoopbackCluster.await("room: " + expected, () -> store.disk().room() == expected);
+        Polling.await("room: " + expected, () -> store.disk().room() == expected);
     }
 
     private static Op.Put put(String key, int valueBytes) {

@@ -15,6 +15,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class FullDisksTest {
             stores.add(DatastoreAccess.open(cluster.config(i).build(), RaftLog::create, Disks.on(volumes.get(i))));
         }
         for (Datastore store : stores) {
-            LoopbackCluster.await("a leader that all follow", () -> {
+            Polling.await("a leader that all follow", () -> {
                 return store.checkLinearizable()
                         .handle((revision, failure) -> failure == null)
                         .join();
@@ -82,7 +83,7 @@ class FullDisksTest {
         fill(leader, LITTLE, Room.FULL);
 
         assertThat(FailureKinds.kindOf(stores.get(leader).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
-        LoopbackCluster.await("another leader", () -> stores.stream().anyMatch(this::leads) && leader() != leader);
+        Polling.await("another leader", () -> stores.stream().anyMatch(this::leads) && leader() != leader);
         LoopbackCluster.put(stores.get(other), "a", "1");
     }
 
@@ -99,7 +100,7 @@ class FullDisksTest {
 
         assertThat(stores.get(full).revision()).isEqualTo(before);
         fill(full, PLENTY, Room.ENOUGH);
-        LoopbackCluster.await(
+        Polling.await(
                 "the member that had no room",
                 () -> stores.get(full).revision() == stores.get(other).revision());
     }
@@ -110,7 +111,7 @@ class FullDisksTest {
         fill(1, LITTLE, Room.FULL);
         fill(2, LITTLE, Room.FULL);
 
-        LoopbackCluster.await(
+        Polling.await(
                 "the news at the one with room",
                 () -> DatastoreAccess.node(stores.get(0)).health().fullDisks().isQuorumFull());
         assertThat(FailureKinds.kindOf(stores.get(0).put(put("refused")))).isEqualTo(Kind.NO_SPACE);
@@ -120,14 +121,14 @@ class FullDisksTest {
                 .isEqualTo(1);
 
         fill(1, PLENTY, Room.ENOUGH);
-        LoopbackCluster.await(
+        Polling.await(
                 "the news of room",
                 () -> !DatastoreAccess.node(stores.get(0)).health().fullDisks().isQuorumFull());
         LoopbackCluster.put(stores.get(0), "b", "2");
     }
 
     private int leader() throws Exception {
-        LoopbackCluster.await("a leader", () -> stores.stream().anyMatch(this::leads));
+        Polling.await("a leader", () -> stores.stream().anyMatch(this::leads));
         for (int i = 0; i < stores.size(); i++) {
             if (leads(stores.get(i))) {
                 return i;
@@ -142,7 +143,7 @@ class FullDisksTest {
 
     private void fill(int member, long freeBytes, Room expected) throws Exception {
         volumes.get(member).free = freeBytes;
-        LoopbackCluster.await(
+        Polling.await(
                 "room of member " + member + ": " + expected,
                 () -> stores.get(member).disk().room() == expected);
     }

@@ -14,6 +14,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -58,10 +59,10 @@ class MixedHeapsTest {
                             real.nanoClock(), real.random(), real.threads(), real.stores(), real.volumes(), heap)));
         }
         Datastore large = stores.get(1);
-        LoopbackCluster.await(
+        Polling.await(
                 "a key index near the small member's limit",
                 () -> putHundredKeys(large) && large.indexMemory().usedBytes() > SMALL.indexWarningBytes());
-        LoopbackCluster.await(
+        Polling.await(
                 "the small member's report",
                 () -> DatastoreAccess.node(large)
                         .health()
@@ -69,7 +70,7 @@ class MixedHeapsTest {
                         .smallestTightHeap()
                         .isPresent());
 
-        LoopbackCluster.await(
+        Polling.await(
                 "a rejected write",
                 () -> !putHundredKeys(large) && !large.status().alarms().isEmpty());
 
@@ -80,7 +81,7 @@ class MixedHeapsTest {
 
         stores.get(0).close();
         stores.set(0, Datastore.open(cluster.config(0).build()));
-        LoopbackCluster.await(
+        Polling.await(
                 "a write after the small member got a larger heap",
                 () -> large.status().alarms().isEmpty() && putHundredKeys(large));
     }

@@ -15,6 +15,7 @@ import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
 import io.quorlite.sofajraft.entity.RaftOutter.EntryMeta;
 import io.quorlite.sofajraft.protobuf.ByteString;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class DeposedLeaderTest {
                         new PeerTransport(PeerTransportConfig.of(CLUSTER, 9, new PeerAddress("127.0.0.1", 0)), book)) {
             follower.start(replica);
             peer.start();
-            Polling.until("connected", () -> peer.connect(4));
+            Polling.await("connected", () -> peer.connect(4));
 
             assertThatThrownBy(() -> append(peer, 5, 6))
                     .isInstanceOf(ExecutionException.class)

@@ -11,6 +11,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -47,7 +48,7 @@ class JoiningMemberConnectionsTest {
             int leader = trio.leader();
             int removed = leader % 3 + 1;
             int other = removed % 3 + 1;
-            Polling.until(
+            Polling.await(
                     "removed",
                     () -> trio.raft(leader)
                             .changeMember(new MemberChange.Remove(removed)) // rejected until the leader is ready
@@ -59,13 +60,13 @@ class JoiningMemberConnectionsTest {
             trio.start(newcomer, List.of(), new RaftEnvironment(Disk.local(), noting, RaftEnvironment.REAL.timers()));
             registry(trio, leader).addJoiningMember(newcomer);
             Objects.requireNonNull(trio.raft(leader).transport()).connect(FOURTH);
-            Polling.until("told", () -> registry(trio, FOURTH).isGone(removed));
+            Polling.await("told", () -> registry(trio, FOURTH).isGone(removed));
 
             trio.raft(leader)
                     .changeMember(new MemberChange.AddLearner(newcomer))
                     .get(60, TimeUnit.SECONDS);
 
-            Polling.until(
+            Polling.await(
                     "the newest members", () -> trio.raft(FOURTH).members().size() == 3);
             assertThat(sought).contains((long) leader, (long) other).doesNotContain((long) removed);
         }

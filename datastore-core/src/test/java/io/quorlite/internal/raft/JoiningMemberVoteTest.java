@@ -12,6 +12,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteResponse;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class JoiningMemberVoteTest {
                         new PeerTransport(PeerTransportConfig.of(CLUSTER, 9, new PeerAddress("127.0.0.1", 0)), book)) {
             newcomer.start(replica);
             candidate.start();
-            Polling.until("connected", () -> candidate.connect(4));
+            Polling.await("connected", () -> candidate.connect(4));
             RequestVoteRequest request = RequestVoteRequest.newBuilder()
                     .setGroupId("q" + Long.toHexString(CLUSTER))
                     .setServerId(MemberIds.text(9) + ":1")

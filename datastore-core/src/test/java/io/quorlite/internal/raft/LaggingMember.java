@@ -2,6 +2,7 @@ package io.quorlite.internal.raft;
 
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.ReplicationException;
+import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ final class LaggingMember {
             write("large " + i + megabyte);
         }
         for (int id : new int[] {leader, other}) {
-            Polling.until("applied", () -> trio.replica(id).appliedIndex() >= newestIndex());
+            Polling.await("applied", () -> trio.replica(id).appliedIndex() >= newestIndex());
             trio.raft(id).compactLog().get(60, TimeUnit.SECONDS);
         }
         write("small");
@@ -94,9 +95,9 @@ final class LaggingMember {
 
     /** Waits until the lagging member has installed the snapshot and caught up with a new write. */
     void awaitSnapshotInstalled() throws Exception {
-        Polling.until("copied", () -> trio.replica(lagging).installs == 1);
+        Polling.await("copied", () -> trio.replica(lagging).installs == 1);
         write("after the copy");
         long index = newestIndex();
-        Polling.until("caught up", () -> trio.replica(lagging).appliedIndex() >= index);
+        Polling.await("caught up", () -> trio.replica(lagging).appliedIndex() >= index);
     }
 }

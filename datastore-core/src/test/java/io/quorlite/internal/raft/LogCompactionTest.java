@@ -6,6 +6,7 @@ import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -39,10 +40,10 @@ class LogCompactionTest {
             pair.start(second, List.of());
             pair.raft(1).changeMember(new MemberChange.AddLearner(second)).get(60, TimeUnit.SECONDS);
             write(pair, "seen by both");
-            Polling.until("replicated", () -> pair.replica(2).applied().contains("seen by both"));
+            Polling.await("replicated", () -> pair.replica(2).applied().contains("seen by both"));
 
             pair.stop(2);
-            Polling.until("a record behind which nothing is gone yet", () -> {
+            Polling.await("a record behind which nothing is gone yet", () -> {
                 write(pair, LARGE);
                 return Files.exists(record());
             });
@@ -54,11 +55,11 @@ class LogCompactionTest {
             assertThat(recordText()).isEqualTo(newest);
 
             pair.start(second, List.of());
-            Polling.until(
+            Polling.await(
                     "caught up",
                     () -> pair.replica(2).applied().equals(pair.replica(1).applied()));
             assertThat(pair.replica(2).installs).as("databases sent").isZero();
-            Polling.until("the next record, which cuts the log", () -> {
+            Polling.await("the next record, which cuts the log", () -> {
                 write(pair, LARGE);
                 return !recordText().equals(newest);
             });

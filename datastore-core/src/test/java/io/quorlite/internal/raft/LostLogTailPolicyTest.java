@@ -23,6 +23,7 @@ import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteResponse;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -90,7 +91,7 @@ class LostLogTailPolicyTest {
             List<String> all = trio.replica(leader).applied();
             for (int id = 1; id <= 3; id++) {
                 int each = id;
-                Polling.until("applied", () -> trio.replica(each).applied().equals(all));
+                Polling.await("applied", () -> trio.replica(each).applied().equals(all));
             }
             for (int id = 1; id <= 3; id++) {
                 trio.stop(id);
@@ -103,10 +104,10 @@ class LostLogTailPolicyTest {
             int next = trio.leader();
             assertThat(next).as("the leader").isNotEqualTo(2);
             trio.replica(next).propose(trio.raft(next), "after").get(60, TimeUnit.SECONDS);
-            Polling.until("the rest came", () -> trio.replica(2).applied().contains("after"));
+            Polling.await("the rest came", () -> trio.replica(2).applied().contains("after"));
 
             trio.raft(next).transferLeadership(2).get(60, TimeUnit.SECONDS);
-            Polling.until("it leads", () -> trio.raft(2).status().isLeader());
+            Polling.await("it leads", () -> trio.raft(2).status().isLeader());
             trio.replica(2).propose(trio.raft(2), "its own").get(60, TimeUnit.SECONDS);
             assertThat(trio.replica(2).applied())
                     .startsWith(all.toArray(new String[0]))
@@ -163,7 +164,7 @@ class LostLogTailPolicyTest {
         try (PeerTransport candidate =
                 new PeerTransport(PeerTransportConfig.of(CLUSTER, 9, new PeerAddress("127.0.0.1", 0)), book)) {
             candidate.start();
-            Polling.until("connected", () -> candidate.connect(voter.id()));
+            Polling.await("connected", () -> candidate.connect(voter.id()));
             RequestVoteRequest request = RequestVoteRequest.newBuilder()
                     .setGroupId("q" + Long.toHexString(CLUSTER))
                     .setServerId(MemberIds.text(9) + ":1")

@@ -7,6 +7,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -32,7 +33,7 @@ class NewLeaderTest {
             long index = trio.replica(old).propose(trio.raft(old), "applied").get(60, TimeUnit.SECONDS);
             trio.raft(old).readBarrier().get(60, TimeUnit.SECONDS);
             long last = Math.max(index, trio.raft(old).status().lastIndex());
-            Polling.until("an idle apply thread", () -> trio.replica(next).appliedIndex() >= last);
+            Polling.await("an idle apply thread", () -> trio.replica(next).appliedIndex() >= last);
             trio.replica(next).pause();
             trio.raft(old).transferLeadership(next).get(60, TimeUnit.SECONDS);
             assertThat(trio.leader()).isEqualTo(next);
@@ -55,7 +56,7 @@ class NewLeaderTest {
             int next = old % 3 + 1;
             trio.replica(next).pause();
             trio.replica(old).propose(trio.raft(old), "blocks").get(60, TimeUnit.SECONDS);
-            Polling.until("a blocked apply thread", trio.replica(next)::isBlocked);
+            Polling.await("a blocked apply thread", trio.replica(next)::isBlocked);
             trio.raft(old).transferLeadership(next).get(60, TimeUnit.SECONDS);
             assertThat(Objects.requireNonNull(trio.raft(next).member()).node().isLeader())
                     .isTrue();

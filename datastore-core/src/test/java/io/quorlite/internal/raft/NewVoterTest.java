@@ -6,6 +6,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.ReplicationStatus.Role;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class NewVoterTest {
             int behind = promoted % 3 + 1;
             write(trio, leader, "before", behind);
             change(trio, leader, new MemberChange.Demote(promoted));
-            Polling.until("a learner", () -> trio.raft(promoted).status().role() == Role.LEARNER);
+            Polling.await("a learner", () -> trio.raft(promoted).status().role() == Role.LEARNER);
             write(trio, leader, "as a learner", promoted);
             trio.stop(promoted);
             trio.start(promoted);
@@ -69,7 +70,7 @@ class NewVoterTest {
         trio.start(behind);
 
         assertThat(trio.leader(promoted, behind)).isEqualTo(promoted);
-        Polling.until("all is there", () -> trio.replica(behind).applied().contains("last"));
+        Polling.await("all is there", () -> trio.replica(behind).applied().contains("last"));
     }
 
     private static void change(Trio trio, int leader, MemberChange change) throws Exception {
@@ -78,6 +79,6 @@ class NewVoterTest {
 
     private static void write(Trio trio, int leader, String text, int seenBy) throws Exception {
         trio.replica(leader).propose(trio.raft(leader), text).get(60, TimeUnit.SECONDS);
-        Polling.until(text, () -> trio.replica(seenBy).applied().contains(text));
+        Polling.await(text, () -> trio.replica(seenBy).applied().contains(text));
     }
 }

@@ -11,6 +11,7 @@ import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteResponse;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class PreVoteTest {
             try (PeerTransport restarted =
                     new PeerTransport(PeerTransportConfig.of(CLUSTER, away, new PeerAddress("127.0.0.1", 0)), book)) {
                 restarted.start();
-                Polling.until("connected", () -> restarted.connect(leader));
+                Polling.await("connected", () -> restarted.connect(leader));
                 for (int i = 0; i < ASKED; i++) {
                     // covers the whole period in which the leader still considers it alive
                     assertThat(preVote(restarted, away, leader, status).getGranted())

@@ -12,6 +12,7 @@ import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -89,7 +90,7 @@ class RaftReplicationAloneTest {
 
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config().build())) {
-            Polling.until(
+            Polling.await(
                     "leader",
                     () -> replica.events.contains("gained " + raft.status().term()));
 
@@ -210,7 +211,7 @@ class RaftReplicationAloneTest {
             for (int i = 0; i < 20; i++) {
                 replica.propose(raft, "entry " + i).get(60, TimeUnit.SECONDS);
             }
-            Polling.until("the automatic record", () -> replica.recordIndex > 0);
+            Polling.await("the automatic record", () -> replica.recordIndex > 0);
             long automatic = replica.recordIndex;
             replica.propose(raft, "after the record").get(60, TimeUnit.SECONDS);
 
@@ -229,7 +230,7 @@ class RaftReplicationAloneTest {
         RaftConfig config = config().logTailEntries(5).snapshotEntries(10).build();
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, config)) {
-            Polling.until("record", () -> {
+            Polling.await("record", () -> {
                 replica.propose(raft, "entry " + System.nanoTime()).join();
                 return Files.exists(directory.resolve("raft/snapshot"));
             });
@@ -247,7 +248,7 @@ class RaftReplicationAloneTest {
                 replica.propose(raft, large).get(60, TimeUnit.SECONDS);
             }
             assertThat(directory.resolve("raft/snapshot")).doesNotExist();
-            Polling.until("record", () -> {
+            Polling.await("record", () -> {
                 replica.propose(raft, large).join();
                 return Files.exists(directory.resolve("raft/snapshot"));
             });
@@ -299,7 +300,7 @@ class RaftReplicationAloneTest {
             replica.failOn = "bad";
 
             CompletableFuture<Long> bad = replica.propose(raft, "bad");
-            Polling.until("fatal", () -> replica.fatal != null);
+            Polling.await("fatal", () -> replica.fatal != null);
             CompletableFuture<Long> after = replica.propose(raft, "after");
 
             assertThat(replica.fatal).hasMessageContaining("told to fail");
@@ -343,7 +344,7 @@ class RaftReplicationAloneTest {
 
     private static RaftReplication started(FileReplica replica, RaftReplication raft) throws IOException {
         raft.start(replica);
-        Polling.until("leader", () -> raft.status().isLeader() && raft.status().leaderId() == 7);
+        Polling.await("leader", () -> raft.status().isLeader() && raft.status().leaderId() == 7);
         return raft;
     }
 

@@ -11,6 +11,7 @@ import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.sofajraft.util.ThreadPoolsFactory;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ class RaftReplicationGroupTest {
                 each.get(60, TimeUnit.SECONDS);
             }
 
-            Polling.until("all applied", () -> allApplied(trio, 300));
+            Polling.await("all applied", () -> allApplied(trio, 300));
             assertThat(trio.replica(2).applied()).isEqualTo(trio.replica(1).applied());
             assertThat(trio.replica(3).applied()).isEqualTo(trio.replica(1).applied());
             assertThat(new HashSet<>(trio.replica(1).applied())).hasSize(300);
@@ -113,8 +114,8 @@ class RaftReplicationGroupTest {
             }
             trio.start(old);
 
-            Polling.until("caught up", () -> trio.replica(old).applied().containsAll(acknowledged));
-            Polling.until(
+            Polling.await("caught up", () -> trio.replica(old).applied().containsAll(acknowledged));
+            Polling.await(
                     "equal",
                     () -> trio.replica(old)
                                     .applied()
@@ -155,16 +156,16 @@ class RaftReplicationGroupTest {
             assertThatThrownBy(() -> barrier.get(60, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(ReplicationException.class);
-            Polling.until("stepped down", () -> !trio.raft(leader).status().isLeader());
+            Polling.await("stepped down", () -> !trio.raft(leader).status().isLeader());
             // While the leader steps down, the error may still be LEADER_CHANGED.
-            Polling.until("says that there is no leader", () -> {
+            Polling.await("says that there is no leader", () -> {
                 CompletableFuture<Long> next = trio.raft(leader).readBarrier();
                 return next.handle((index, refusal) -> String.valueOf(refusal).contains("no leader"))
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join();
             });
             // The apply thread reports the loss of leadership asynchronously.
-            Polling.until("told", () -> trio.replica(leader).events.contains("lost"));
+            Polling.await("told", () -> trio.replica(leader).events.contains("lost"));
         }
     }
 
@@ -187,7 +188,7 @@ class RaftReplicationGroupTest {
 
             trio.stop(old);
             trio.start(old); // its entry is overwritten
-            Polling.until("caught up", () -> trio.replica(old).applied().contains("by the new leader"));
+            Polling.await("caught up", () -> trio.replica(old).applied().contains("by the new leader"));
             assertThat(trio.replica(old).applied()).doesNotContain("never committed");
         }
     }
@@ -224,7 +225,7 @@ class RaftReplicationGroupTest {
                 trio.start(victim);
             }
 
-            Polling.until("equal", () -> {
+            Polling.await("equal", () -> {
                 List<String> one = trio.replica(1).applied();
                 return one.containsAll(acknowledged)
                         && one.equals(trio.replica(2).applied())
@@ -250,7 +251,7 @@ class RaftReplicationGroupTest {
             }
             List<String> written = trio.replica(before).applied();
             for (int id : others(lagging)) {
-                Polling.until("applied", () -> trio.replica(id).applied().equals(written));
+                Polling.await("applied", () -> trio.replica(id).applied().equals(written));
                 trio.stop(id);
                 trio.start(id);
             }
@@ -259,7 +260,7 @@ class RaftReplicationGroupTest {
 
             trio.start(lagging);
 
-            Polling.until(
+            Polling.await(
                     "caught up",
                     () -> trio.replica(lagging).appliedIndex()
                             >= trio.replica(leader).appliedIndex());
@@ -275,7 +276,7 @@ class RaftReplicationGroupTest {
             for (int lost : others(survivor)) {
                 trio.stop(lost);
             }
-            Polling.until("stepped down", () -> !trio.raft(survivor).status().isLeader());
+            Polling.await("stepped down", () -> !trio.raft(survivor).status().isLeader());
             trio.stop(survivor);
             Member alone = trio.members().get(survivor - 1);
 
@@ -285,7 +286,7 @@ class RaftReplicationGroupTest {
 
             assertThat(trio.replica(survivor).applied()).hasSize(2).startsWith("before");
             // the membership is updated after the entries are applied
-            Polling.until("alone", () -> trio.raft(survivor).members().size() == 1);
+            Polling.await("alone", () -> trio.raft(survivor).members().size() == 1);
             assertThat(trio.raft(survivor).members()).extracting(Member::id).containsExactly((long) survivor);
             assertThat(barrier(trio.raft(survivor)))
                     .isEqualTo(trio.replica(survivor).appliedIndex());
@@ -309,12 +310,12 @@ class RaftReplicationGroupTest {
 
             trio.start(lagging);
 
-            Polling.until("caught up", () -> trio.replica(lagging).applied().contains("small"));
+            Polling.await("caught up", () -> trio.replica(lagging).applied().contains("small"));
             assertThat(trio.replica(lagging).installs).isEqualTo(1);
             assertThat(trio.replica(lagging).applied())
                     .isEqualTo(trio.replica(leader).applied());
             proposeUntilApplied(trio.replica(lagging), trio.raft(lagging), "from it", new HashSet<>());
-            Polling.until("copies are gone", () -> staged(lagging) == 0 && staged(leader) == 0);
+            Polling.await("copies are gone", () -> staged(lagging) == 0 && staged(leader) == 0);
 
             // The member can also restart from the installed snapshot.
             trio.stop(lagging);
@@ -336,8 +337,8 @@ class RaftReplicationGroupTest {
             trio.raft(leader)
                     .changeMember(new MemberChange.AddLearner(newcomer))
                     .get(60, TimeUnit.SECONDS);
-            Polling.until("replicated", () -> trio.replica(4).applied().contains("a"));
-            Polling.until(
+            Polling.await("replicated", () -> trio.replica(4).applied().contains("a"));
+            Polling.await(
                     "learner",
                     () -> trio.raft(4).status().role() == ReplicationStatus.Role.LEARNER
                             && trio.raft(4).members().size() == 4);
@@ -346,7 +347,7 @@ class RaftReplicationGroupTest {
                     .isGreaterThanOrEqualTo(trio.replica(4).appliedIndex() - 1);
 
             trio.raft(leader).changeMember(new MemberChange.Promote(4)).get(60, TimeUnit.SECONDS);
-            Polling.until(
+            Polling.await(
                     "voter",
                     () -> trio.raft(4).members().stream()
                                     .filter(m -> !m.learner())
@@ -356,9 +357,9 @@ class RaftReplicationGroupTest {
 
             trio.raft(leader).changeMember(new MemberChange.Demote(4)).get(60, TimeUnit.SECONDS);
             trio.raft(leader).changeMember(new MemberChange.Remove(4)).get(60, TimeUnit.SECONDS);
-            Polling.until("gone", () -> trio.raft(leader).members().size() == 3);
+            Polling.await("gone", () -> trio.raft(leader).members().size() == 3);
             trio.replica(leader).propose(trio.raft(leader), "without it").get(60, TimeUnit.SECONDS);
-            Polling.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
+            Polling.await("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
             assertThat(trio.raft(4).status().role()).isEqualTo(ReplicationStatus.Role.STOPPED);
             assertThatThrownBy(() -> trio.raft(leader)
                             .changeMember(new MemberChange.AddLearner(newcomer))

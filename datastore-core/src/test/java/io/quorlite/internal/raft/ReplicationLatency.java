@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft;
 
 import io.quorlite.replication.Replication;
+import io.quorlite.testing.Polling;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -49,7 +50,7 @@ final class ReplicationLatency {
             long began = System.nanoTime();
             long index = trio.replica(writer).propose(trio.raft(writer), text).get(60, TimeUnit.SECONDS);
             acknowledged[i] = System.nanoTime() - began;
-            Polling.until(
+            Polling.await(
                     "applied by all",
                     () -> trio.replica(1).appliedIndex() >= index
                             && trio.replica(2).appliedIndex() >= index

@@ -8,6 +8,7 @@ import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,17 +38,17 @@ class SecondVoterLostTest {
         Member second = Trio.newMember(2);
         try (Trio pair = new Trio(directory, b -> b.networked(true))) {
             pair.start(first, List.of(first));
-            Polling.until(
+            Polling.await(
                     "a leader that is ready",
                     () -> pair.replica(1).events.stream().anyMatch(event -> event.startsWith("gained")));
             pair.start(second, List.of(), new SyncSkippingDisk(Disk.local(), (call, path) -> hold(pair.raft(2))));
             pair.raft(1).changeMember(new MemberChange.AddLearner(second)).get(60, TimeUnit.SECONDS);
 
             var unused = pair.raft(1).changeMember(new MemberChange.Promote(2));
-            Polling.until("two majorities needed", () -> isJoint(pair.raft(2)));
+            Polling.await("two majorities needed", () -> isJoint(pair.raft(2)));
             pair.cutOff(2);
             cutOff.countDown();
-            Polling.until("stepped down", () -> !pair.raft(1).status().isLeader());
+            Polling.await("stepped down", () -> !pair.raft(1).status().isLeader());
             assertThat(membership(pair.raft(1)).hasConnectedQuorum())
                     .as("alone, where both must vote")
                     .isFalse();

@@ -9,6 +9,7 @@ import io.quorlite.internal.raft.transport.FaultyTransport;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class SilentLeaderTest {
 
     @Test
     void silentLeaderSurvivesTwoElectionTimeoutsButIsEventuallyReplaced() throws Exception {
-        Polling.until(
+        Polling.await(
                 "a leader all know",
                 () -> rafts.stream()
                         .allMatch(raft -> raft.status().leaderId() != 0
@@ -81,7 +82,7 @@ class SilentLeaderTest {
         ReplicationStatus before = rafts.get(leader).status();
 
         silence(before.leaderId());
-        Polling.until(
+        Polling.await(
                 "silent",
                 () -> rafts.get(leader).progress().stream()
                         .filter(member -> member.memberId() != before.leaderId())
@@ -95,7 +96,7 @@ class SilentLeaderTest {
         });
 
         silence(before.leaderId());
-        Polling.until(
+        Polling.await(
                 "another leader",
                 () -> rafts.stream()
                         .anyMatch(raft ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -68,7 +69,7 @@ class SnapshotResumeTest {
 
             copied.start(copies);
 
-            Polling.until("a part of the copy", () -> progress(staging).bytes() >= 1 << 20);
+            Polling.await("a part of the copy", () -> progress(staging).bytes() >= 1 << 20);
             assertThat(progress(staging).totalBytes()).isGreaterThan(2 << 20);
             assertThat(trio.replica(copied.lagging).installs).isZero();
             copied.awaitSnapshotInstalled();
@@ -92,7 +93,7 @@ class SnapshotResumeTest {
     private void interrupted(Trio trio, LaggingMember copied) throws Exception {
         copied.start(copies);
         // the count includes one chunk that is still in flight
-        Polling.until("a part of the copy", () -> copies.chunks.get() > BEFORE);
+        Polling.await("a part of the copy", () -> copies.chunks.get() > BEFORE);
         trio.stop(copied.lagging);
         assertThat(trio.replica(copied.lagging).installs).isZero();
         copies.chunks.set(0);

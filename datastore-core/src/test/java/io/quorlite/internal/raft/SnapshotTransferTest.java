@@ -11,6 +11,7 @@ import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class SnapshotTransferTest {
             trio.start(copied.lagging);
             copied.awaitSnapshotInstalled();
 
-            Polling.until(
+            Polling.await(
                     "a member less", () -> trio.raft(copied.lagging).members().size() == 3);
             assertThat(registry(trio, copied.lagging).state(FOURTH)).isEqualTo(MembershipState.REMOVED);
         }
@@ -77,7 +78,7 @@ class SnapshotTransferTest {
             trio.start(copied.lagging);
             copied.awaitSnapshotInstalled();
 
-            Polling.until(
+            Polling.await(
                     "a member more", () -> trio.raft(copied.lagging).members().size() == 4);
             assertThat(trio.raft(copied.lagging).members())
                     .extracting(Member::peerAddress)
@@ -140,7 +141,7 @@ class SnapshotTransferTest {
     private static void catchesUpUnderWrites(Trio trio, LaggingMember copied) {
         FileReplica leader = trio.replica(copied.leader);
         AtomicBoolean held = new AtomicBoolean();
-        Polling.until("caught up while writes go on", () -> {
+        Polling.await("caught up while writes go on", () -> {
             held.compareAndSet(false, trio.raft(copied.leader).counts().isHeld());
             long before = leader.appliedIndex();
             copied.writeUnchecked("load");
@@ -148,7 +149,7 @@ class SnapshotTransferTest {
         });
         assertThat(trio.replica(copied.lagging).installs).isEqualTo(1);
         assertThat(held).as("the log is held, and metrics tell").isTrue();
-        Polling.until(
+        Polling.await(
                 "it is held no more", () -> !trio.raft(copied.leader).counts().isHeld());
     }
 
@@ -161,12 +162,12 @@ class SnapshotTransferTest {
             trio.replica(copied.leader).beforeCopy(() -> await(copying));
             trio.start(copied.lagging);
             for (int cuts = 0; cuts < 6; cuts++) {
-                Polling.until("asked to install", () -> isReceivingSnapshot(trio, copied));
+                Polling.await("asked to install", () -> isReceivingSnapshot(trio, copied));
                 Objects.requireNonNull(trio.raft(copied.lagging).transport())
                         .disconnectInbound(copied.leader, "a flaky network");
-                Polling.until("the request is lost", () -> !isReceivingSnapshot(trio, copied));
+                Polling.await("the request is lost", () -> !isReceivingSnapshot(trio, copied));
             }
-            Polling.until("asked to install", () -> isReceivingSnapshot(trio, copied));
+            Polling.await("asked to install", () -> isReceivingSnapshot(trio, copied));
 
             assertThat(threadsThatInstall(copied.lagging)).isZero();
             trio.cutOff(copied.leader);

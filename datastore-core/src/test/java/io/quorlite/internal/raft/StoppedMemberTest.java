@@ -9,6 +9,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class StoppedMemberTest {
         long term;
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, self)) {
-            Polling.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
+            Polling.await("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
             for (int i = 0; i < 10; i++) {
                 replica.propose(raft, "entry " + i).get(60, TimeUnit.SECONDS);
             }
@@ -55,7 +56,7 @@ class StoppedMemberTest {
 
         try (FileReplica replica = replica();
                 RaftReplication raft = started(replica, self)) {
-            Polling.until("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
+            Polling.await("leader", () -> replica.events.stream().anyMatch(event -> event.startsWith("gained")));
             replica.propose(raft, "after").get(60, TimeUnit.SECONDS);
             assertThat(replica.applied()).hasSize(11).startsWith("entry 0").endsWith("entry 9", "after");
         }
@@ -72,7 +73,7 @@ class StoppedMemberTest {
             trio.stop(follower);
             trio.stop((leader + 1) % 3 + 1);
             var unused = trio.replica(leader).propose(trio.raft(leader), "never acknowledged");
-            Polling.until("stepped down", () -> !trio.raft(leader).status().isLeader());
+            Polling.await("stepped down", () -> !trio.raft(leader).status().isLeader());
             trio.stop(leader);
             Member survivor = new Member(leader, "n" + leader, self.peerAddress(), false);
             Path files = directory.resolve("raft" + leader);
@@ -86,7 +87,7 @@ class StoppedMemberTest {
             assertThat(stopped.position().lastIndex()).isEqualTo(last + 4);
             assertThat(stopped.position().members()).extracting(Member::id).containsExactly((long) leader);
             trio.start(survivor, List.of(survivor));
-            Polling.until(
+            Polling.await(
                     "all of it",
                     () -> trio.replica(leader).applied().contains("acknowledged")
                             && trio.raft(leader).status().isLeader());

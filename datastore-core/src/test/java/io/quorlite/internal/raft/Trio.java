@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +109,7 @@ public final class Trio implements AutoCloseable {
     /** Waits until the given members (by default all three) agree on a leader, and returns its ID. */
     int leader(int... running) {
         int[] ids = running.length == 0 ? new int[] {1, 2, 3} : running;
-        Polling.until("a leader all know", () -> agreedLeader(ids) != null);
+        Polling.await("a leader all know", () -> agreedLeader(ids) != null);
         Integer leader = agreedLeader(ids);
         return leader == null ? leader(running) : leader;
     }

@@ -11,6 +11,7 @@ import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.PeerId;
 import io.quorlite.sofajraft.entity.Task;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -42,14 +43,14 @@ class UnfinishedChangesTest {
                     .anyMatch(member -> member.id() == 4 && member.learner());
 
             int next = handOver(trio, leader);
-            Polling.until(
+            Polling.await(
                     "a learner again",
                     () -> Objects.requireNonNull(trio.raft(next).member())
                             .membership()
                             .current()
                             .getLearners()
                             .contains(PeerIds.of(4)));
-            Polling.until(
+            Polling.await(
                     "promoted",
                     () -> !trio.raft(next)
                             .changeMember(
@@ -74,7 +75,7 @@ class UnfinishedChangesTest {
             begin(trio, leader, MembershipState.LEAVING);
 
             int next = handOver(trio, leader);
-            Polling.until("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
+            Polling.await("told", () -> trio.replica(4).fatal instanceof RemovedFromClusterException);
             assertThat(trio.raft(next).members()).hasSize(3);
         }
     }

@@ -1,7 +1,7 @@
 package io.quorlite.internal.membership.group;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
 import static io.quorlite.datastore.LoopbackCluster.put;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.Datastore;

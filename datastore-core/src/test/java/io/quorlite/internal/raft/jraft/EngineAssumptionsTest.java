@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.quorlite.internal.raft.transport.Await;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Node;
@@ -17,6 +16,7 @@ import io.quorlite.sofajraft.option.RaftOptions;
 import io.quorlite.sofajraft.option.RpcOptions;
 import io.quorlite.sofajraft.util.ThreadPoolsFactory;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.lang.reflect.Field;
@@ -87,7 +87,7 @@ class EngineAssumptionsTest {
             EngineMember leader = group.leader();
 
             // A busy replicator needs no wake-up, so keep proposing until an entry finds one waiting.
-            Await.until("a task " + ReplicatorWakeUps.OF_LOG_MANAGER + "…, of " + pool.tasks, () -> {
+            Polling.await("a task " + ReplicatorWakeUps.OF_LOG_MANAGER + "…, of " + pool.tasks, () -> {
                 leader.propose(1).join();
                 return pool.tasks.stream().anyMatch(task -> task.startsWith(ReplicatorWakeUps.OF_LOG_MANAGER));
             });
@@ -196,7 +196,7 @@ class EngineAssumptionsTest {
                 var unused = leader.propose(number).thenAccept(status -> ended.add(number));
             }
 
-            Await.until("all have ended", () -> ended.size() >= 200);
+            Polling.await("all have ended", () -> ended.size() >= 200);
 
             assertThat(ended).isEqualTo(IntStream.range(0, 200).boxed().toList());
         }
@@ -208,7 +208,7 @@ class EngineAssumptionsTest {
         try (EngineGroup group = new EngineGroup(SHORT_ELECTION_MILLIS, 0x11L).start()) {
             NodeImpl node = (NodeImpl) group.leader().node();
 
-            Await.until("its lease is endless", () -> EndlessLease.isEndless(node));
+            Polling.await("its lease is endless", () -> EndlessLease.isEndless(node));
         }
     }
 
@@ -237,7 +237,7 @@ class EngineAssumptionsTest {
         try (EngineGroup group = three(LONG_ELECTION_MILLIS).start()) {
             EngineMember leader = group.leader();
 
-            Await.until("another member has answered", () -> leader.answeredOn != null);
+            Polling.await("another member has answered", () -> leader.answeredOn != null);
 
             assertThat(leader.transport().eventLoop().inEventLoop(leader.answeredOn))
                     .isTrue();

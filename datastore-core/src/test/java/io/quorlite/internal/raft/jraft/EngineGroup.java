@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft.jraft;
 
 import io.quorlite.internal.raft.transport.AddressBook;
-import io.quorlite.internal.raft.transport.Await;
+import io.quorlite.testing.Polling;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +24,7 @@ final class EngineGroup implements AutoCloseable {
     }
 
     EngineMember leader() throws InterruptedException {
-        Await.until("there is a leader", () -> members.stream().anyMatch(EngineGroup::leads));
+        Polling.await("there is a leader", () -> members.stream().anyMatch(EngineGroup::leads));
         return members.stream().filter(EngineGroup::leads).findFirst().orElseThrow();
     }
 

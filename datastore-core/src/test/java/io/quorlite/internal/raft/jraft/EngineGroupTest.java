@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.quorlite.internal.raft.transport.Await;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.util.ArrayList;
@@ -70,7 +70,8 @@ class EngineGroupTest {
     }
 
     private void awaitAppliedEverywhere(int count) throws Exception {
-        Await.until("all applied " + count, () -> members.stream().allMatch(member -> member.appliedCount() == count));
+        Polling.await(
+                "all applied " + count, () -> members.stream().allMatch(member -> member.appliedCount() == count));
         List<Integer> expected = IntStream.range(0, count).boxed().toList();
         for (EngineMember member : members) {
             assertThat(member.applied()).isEqualTo(expected);
@@ -92,7 +93,7 @@ class EngineGroupTest {
         proposeAll(group.leader(), 0, 100);
         awaitAppliedEverywhere(100);
 
-        Await.until(
+        Polling.await(
                 "no thread of the engine's is kept for appended entries",
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().contains("AppendEntriesThread")));
@@ -118,14 +119,14 @@ class EngineGroupTest {
         proposeAll(old, 0, 100);
 
         old.transport().close();
-        Await.until(
+        Polling.await(
                 "another leads", () -> members.stream().anyMatch(member -> member != old && EngineGroup.leads(member)));
         EngineMember next = members.stream()
                 .filter(member -> member != old && EngineGroup.leads(member))
                 .findFirst()
                 .orElseThrow();
         proposeAll(next, 100, 300);
-        Await.until("the old leader noticed", () -> !EngineGroup.leads(old));
+        Polling.await("the old leader noticed", () -> !EngineGroup.leads(old));
         old.stop();
         old.start();
 
@@ -180,7 +181,7 @@ class EngineGroupTest {
         Status handed = leader.node().transferLeadershipTo(PeerIds.of(next.id));
 
         assertThat(handed.isOk()).isTrue();
-        Await.until("the other leads", () -> EngineGroup.leads(next));
+        Polling.await("the other leads", () -> EngineGroup.leads(next));
         proposeAll(next, 10, 20);
         awaitAppliedEverywhere(20);
     }

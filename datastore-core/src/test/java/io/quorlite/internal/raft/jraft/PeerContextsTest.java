@@ -2,11 +2,11 @@ package io.quorlite.internal.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.internal.raft.transport.Await;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.TransportCluster;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,12 +42,12 @@ class PeerContextsTest {
         PeerContexts contexts = contexts(two, HOUR_MILLIS);
         PeerTransport one = cluster.start(ONE);
         one.keepConnected(List.of(TWO));
-        Await.until("arrived", () -> two.hasInboundConnection(ONE));
+        Polling.await("arrived", () -> two.hasInboundConnection(ONE));
         contexts.of(ONE).setAttribute("key", "value");
 
         two.disconnectInbound(ONE, "the test says so");
-        Await.until("lost", () -> !one.isConnected(TWO) || two.hasInboundConnection(ONE));
-        Await.until("back", () -> two.hasInboundConnection(ONE) && one.isConnected(TWO));
+        Polling.await("lost", () -> !one.isConnected(TWO) || two.hasInboundConnection(ONE));
+        Polling.await("back", () -> two.hasInboundConnection(ONE) && one.isConnected(TWO));
 
         assertThat(contexts.of(ONE).getAttribute("key")).isEqualTo("value");
         assertThat(closed).isEmpty();
@@ -64,7 +64,7 @@ class PeerContextsTest {
 
         one.close();
 
-        Await.until("forgotten", () -> !closed.isEmpty());
+        Polling.await("forgotten", () -> !closed.isEmpty());
         assertThat(closed).containsExactly(MemberIds.text(ONE));
         assertThat(contexts.of(ONE).getAttribute("key")).isNull();
     }
@@ -82,7 +82,7 @@ class PeerContextsTest {
         Thread.sleep(10);
         connection.began();
 
-        Await.until("begun anew", () -> !closed.isEmpty());
+        Polling.await("begun anew", () -> !closed.isEmpty());
         assertThat(contexts.of(ONE)).isNotSameAs(connection);
     }
 }

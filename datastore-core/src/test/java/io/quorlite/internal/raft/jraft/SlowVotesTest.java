@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.quorlite.internal.raft.transport.AddressBook;
-import io.quorlite.internal.raft.transport.Await;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ class SlowVotesTest {
         List<EngineMember> rest =
                 members.stream().filter(member -> member != first).toList();
 
-        Await.until("a write is taken", () -> isTaken(rest));
+        Polling.await("a write is taken", () -> isTaken(rest));
     }
 
     private static boolean isTaken(List<EngineMember> rest) {
@@ -71,7 +71,7 @@ class SlowVotesTest {
     }
 
     private static EngineMember leader(List<EngineMember> among) throws InterruptedException {
-        Await.until("there is a leader", () -> among.stream().anyMatch(SlowVotesTest::leads));
+        Polling.await("there is a leader", () -> among.stream().anyMatch(SlowVotesTest::leads));
         return among.stream()
                 .filter(SlowVotesTest::leads)
                 .findFirst()

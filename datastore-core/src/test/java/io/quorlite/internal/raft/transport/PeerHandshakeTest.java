@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -82,7 +83,7 @@ class PeerHandshakeTest {
 
         stranger.keepConnected(List.of(TWO));
 
-        Await.until(
+        Polling.await(
                 "refused",
                 () -> !log.containing("cannot complete the handshake").isEmpty());
         Thread.sleep(300); // time for about thirty more attempts
@@ -102,7 +103,7 @@ class PeerHandshakeTest {
 
         one.keepConnected(List.of(THREE));
 
-        Await.until(
+        Polling.await(
                 "refused",
                 () -> !log.containing("cannot complete the handshake", "this is member m0000000000000022")
                         .isEmpty());
@@ -119,7 +120,7 @@ class PeerHandshakeTest {
             try (Socket accepted = impostor.accept()) {
                 hello(accepted, Hello.VERSION, TransportCluster.CLUSTER, THREE, ONE);
 
-                Await.until(
+                Polling.await(
                         "noticed",
                         () -> !log.containing("the peer is member m0000000000000033")
                                 .isEmpty());
@@ -165,7 +166,7 @@ class PeerHandshakeTest {
             }
         }
 
-        Await.until(
+        Polling.await(
                 "all told",
                 () -> log.containing("does not use the Quorlite peer protocol").size() >= garbage.length);
         assertThat(log.containing("WARN", "does not use the Quorlite peer protocol"))
@@ -216,7 +217,7 @@ class PeerHandshakeTest {
 
         one.keepConnected(List.of(TWO));
 
-        Await.until(
+        Polling.await(
                 "told",
                 () -> !log.containing("cannot connect to m0000000000000022").isEmpty());
         Thread.sleep(200); // time for dozens more attempts
@@ -231,7 +232,7 @@ class PeerHandshakeTest {
             boolean connectedAtOnce = one.connect(TWO);
             try (Socket accepted = lazy.accept()) {
                 hello(accepted, Hello.VERSION, TransportCluster.CLUSTER, TWO, ONE);
-                Await.until("connected", () -> one.isConnected(TWO));
+                Polling.await("connected", () -> one.isConnected(TWO));
 
                 List<CompletableFuture<byte[]>> calls = new ArrayList<>();
                 CompletableFuture<byte[]> last = new CompletableFuture<>();
@@ -260,7 +261,7 @@ class PeerHandshakeTest {
             boolean connectedAtOnce = one.connect(TWO);
             try (Socket accepted = slow.accept()) {
                 hello(accepted, Hello.VERSION, TransportCluster.CLUSTER, TWO, ONE);
-                Await.until("connected", () -> one.isConnected(TWO));
+                Polling.await("connected", () -> one.isConnected(TWO));
                 int frame = 12 << 20;
                 one.send(TWO, ECHO, new byte[frame]);
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TestCa;
@@ -133,8 +134,8 @@ class PeerTlsTest {
 
         stranger.keepConnected(List.of(TWO));
 
-        Await.until("refused", () -> !refusals(reason).isEmpty());
-        Await.until(
+        Polling.await("refused", () -> !refusals(reason).isEmpty());
+        Polling.await(
                 "told",
                 () -> !log.containing("WARN m0000000000000011 cannot complete the handshake")
                         .isEmpty());
@@ -156,7 +157,7 @@ class PeerTlsTest {
 
         one.keepConnected(List.of(TWO));
 
-        Await.until(
+        Polling.await(
                 "refused",
                 () -> !log.containing("the peer's certificate was rejected: it is the certificate of CN=33")
                         .isEmpty());
@@ -170,16 +171,16 @@ class PeerTlsTest {
         TestCa.Holder holder = new TestCa.Holder(pair);
         PeerTransport one = cluster.start(ONE, tls(ours.identity(holder)));
         one.keepConnected(List.of(TWO));
-        Await.until("connected", () -> one.isConnected(TWO));
+        Polling.await("connected", () -> one.isConnected(TWO));
 
         revoked.add(pair.certificate().getSerialNumber());
 
-        Await.until("closed", () -> !one.isConnected(TWO) && !two.hasInboundConnection(ONE));
+        Polling.await("closed", () -> !one.isConnected(TWO) && !two.hasInboundConnection(ONE));
         assertThat(log.containing("is closing its connection to m0000000000000011: certificate"))
                 .hasSize(1);
 
         holder.hold(ours.issue(ONE));
-        Await.until("connected with another", () -> one.isConnected(TWO));
+        Polling.await("connected with another", () -> one.isConnected(TWO));
     }
 
     @Test
@@ -189,7 +190,7 @@ class PeerTlsTest {
         TestCa.Holder holder = new TestCa.Holder(first);
         PeerTransport one = cluster.start(ONE, tls(ours.identity(holder)));
         one.keepConnected(List.of(TWO));
-        Await.until("connected", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
+        Polling.await("connected", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
 
         holder.hold(ours.issue(ONE));
         Thread.sleep(300); // time for several certificate checks
@@ -198,8 +199,9 @@ class PeerTlsTest {
         assertThat(log.containing("lost its connection")).isEmpty();
 
         two.disconnectInbound(ONE, "for the test");
-        Await.until("disconnected", () -> !log.containing("lost its connection").isEmpty());
-        Await.until("connected again", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
+        Polling.await(
+                "disconnected", () -> !log.containing("lost its connection").isEmpty());
+        Polling.await("connected again", () -> one.isConnected(TWO) && two.hasInboundConnection(ONE));
         revoked.add(first.certificate().getSerialNumber());
         Thread.sleep(300); // no connection uses the revoked certificate any more
         assertThat(log.containing("is revoked")).isEmpty();
@@ -217,7 +219,7 @@ class PeerTlsTest {
             byte[] answer = socket.getInputStream().readAllBytes(); // at most a TLS alert, then end of stream
             assertThat(answer.length).isLessThan(Hello.BYTES);
         }
-        Await.until("logged", () -> !log.containing("closed a connection").isEmpty());
+        Polling.await("logged", () -> !log.containing("closed a connection").isEmpty());
         assertThat(log.containing("WARN m0000000000000022 closed a connection")).hasSize(1);
     }
 
@@ -244,7 +246,7 @@ class PeerTlsTest {
 
         PeerTransport one = cluster.start(ONE, tls(identity));
         one.keepConnected(List.of(TWO));
-        Await.until("connected", () -> one.isConnected(TWO));
+        Polling.await("connected", () -> one.isConnected(TWO));
         assertThat(log.containing("closed a connection")).isEmpty();
     }
 
@@ -255,7 +257,7 @@ class PeerTlsTest {
 
         plain.keepConnected(List.of(TWO));
 
-        Await.until(
+        Polling.await(
                 "refused",
                 () -> !log.containing("WARN m0000000000000022 closed a connection")
                         .isEmpty());

@@ -3,6 +3,7 @@ package io.quorlite.internal.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.counts.PeerCounts;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.time.Duration;
 import java.util.List;
@@ -46,8 +47,8 @@ class PeerTrafficTest {
 
         for (PeerTransport end : List.of(one, two)) {
             long other = end == one ? TWO : ONE;
-            Await.until("the bytes were told", () -> of(end, other).receivedBytes() > PAYLOAD_BYTES);
-            Await.until("the bytes were told", () -> of(end, other).sentBytes() > PAYLOAD_BYTES);
+            Polling.await("the bytes were told", () -> of(end, other).receivedBytes() > PAYLOAD_BYTES);
+            Polling.await("the bytes were told", () -> of(end, other).sentBytes() > PAYLOAD_BYTES);
         }
         assertThat(of(one, TWO).connected()).isTrue();
         assertThat(of(one, TWO).failures()).isZero();
@@ -60,7 +61,7 @@ class PeerTrafficTest {
         PeerTransport one = start(ONE);
         TransportCluster.connect(one, TWO);
 
-        Await.until("there was a round trip", () -> {
+        Polling.await("there was a round trip", () -> {
             one.send(TWO, PeerKinds.SNAPSHOT_FIRST, new byte[1]);
             return of(one, TWO).roundTrips().total() > 1;
         });
@@ -77,7 +78,7 @@ class PeerTrafficTest {
 
         two.close();
 
-        Await.until("it was tried again", () -> of(one, TWO).failures() > 2);
+        Polling.await("it was tried again", () -> of(one, TWO).failures() > 2);
         assertThat(of(one, TWO).connected()).isFalse();
     }
 }

@@ -9,6 +9,7 @@ import io.quorlite.internal.raft.transport.PeerUnavailableException.Kind;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,7 +100,7 @@ class PeerTransportTest {
             one.send(TWO, MUTE, ByteBuffer.allocate(4).putInt(i).array());
         }
 
-        Await.until("all arrived", () -> arrived.size() == 500);
+        Polling.await("all arrived", () -> arrived.size() == 500);
         assertThat(arrived).isSorted();
     }
 
@@ -153,7 +154,7 @@ class PeerTransportTest {
 
         assertThat(failure.kind()).isEqualTo(Kind.UNSENT);
         assertThat(failure.reason()).isEqualTo(Reason.NOT_CONNECTED);
-        Await.until("connected", () -> one.isConnected(TWO));
+        Polling.await("connected", () -> one.isConnected(TWO));
         assertThat(one.call(TWO, ECHO, new byte[] {7}, LONG).get()).containsExactly(7);
     }
 
@@ -291,15 +292,15 @@ class PeerTransportTest {
         two.handle(ECHO, PeerTransportTest::echo);
         PeerTransport one = cluster.start(ONE);
         one.keepConnected(List.of(ONE, TWO));
-        Await.until("connected", () -> one.isConnected(TWO));
+        Polling.await("connected", () -> one.isConnected(TWO));
         int port = two.boundAddress().port();
 
         two.close();
-        Await.until("disconnected", () -> !one.isConnected(TWO));
+        Polling.await("disconnected", () -> !one.isConnected(TWO));
         PeerTransport again = cluster.start(TWO, TransportCluster.CLUSTER, port, builder -> builder);
         again.handle(ECHO, PeerTransportTest::echo);
 
-        Await.until("connected again", () -> one.isConnected(TWO));
+        Polling.await("connected again", () -> one.isConnected(TWO));
         assertThat(one.call(TWO, ECHO, new byte[] {9}, LONG).get()).containsExactly(9);
     }
 
@@ -308,13 +309,13 @@ class PeerTransportTest {
         PeerTransport two = cluster.start(TWO);
         PeerTransport one = cluster.start(ONE);
         one.keepConnected(List.of(TWO));
-        Await.until("connected", () -> one.isConnected(TWO));
+        Polling.await("connected", () -> one.isConnected(TWO));
 
         two.close();
         cluster.start(TWO).handle(ECHO, PeerTransportTest::echo);
 
         // Calls may fail until the transport notices that its old connection is closed.
-        Await.until("answered from the new address", () -> isAnswered(one));
+        Polling.await("answered from the new address", () -> isAnswered(one));
     }
 
     private static boolean isAnswered(PeerTransport one) {
@@ -347,9 +348,9 @@ class PeerTransportTest {
         });
 
         TransportCluster.connect(one, TWO);
-        Await.until("told", () -> events.size() == 2);
+        Polling.await("told", () -> events.size() == 2);
         one.close();
-        Await.until("told of the end", () -> events.size() == 3);
+        Polling.await("told of the end", () -> events.size() == 3);
 
         assertThat(events.subList(0, 2)).containsExactlyInAnyOrder("connected " + TWO, "arrived " + ONE);
         assertThat(events.get(2)).isEqualTo("departed " + ONE);
@@ -363,14 +364,14 @@ class PeerTransportTest {
             PeerTransport one = cluster.start(ONE, builder -> builder.silenceTimeoutMillis(400));
             cluster.book.put(TWO, proxy.address());
             one.keepConnected(List.of(TWO));
-            Await.until("connected", () -> one.isConnected(TWO));
+            Polling.await("connected", () -> one.isConnected(TWO));
             int connectionsBefore = proxy.connections();
 
             proxy.blackHoleExistingConnections();
             PeerUnavailableException failure = failureOf(one.call(TWO, ECHO, new byte[1], LONG));
 
             assertThat(failure.reason()).isEqualTo(Reason.CONNECTION_LOST);
-            Await.until("connected again", () -> one.isConnected(TWO));
+            Polling.await("connected again", () -> one.isConnected(TWO));
             assertThat(one.call(TWO, ECHO, new byte[] {5}, LONG).get()).containsExactly(5);
             assertThat(proxy.connections()).isGreaterThan(connectionsBefore);
         }
@@ -384,15 +385,15 @@ class PeerTransportTest {
             PeerTransport one = cluster.start(ONE, builder -> builder.silenceTimeoutMillis(200));
             cluster.book.put(TWO, proxy.address());
             one.keepConnected(List.of(TWO));
-            Await.until("connected", () -> one.isConnected(TWO));
+            Polling.await("connected", () -> one.isConnected(TWO));
 
             proxy.blackHoleExistingConnections();
 
-            Await.until(
+            Polling.await(
                     "noticed",
                     () -> !log.containing("lost its connection", "keep-alive timeout")
                             .isEmpty());
-            Await.until("connected again", () -> one.isConnected(TWO));
+            Polling.await("connected again", () -> one.isConnected(TWO));
         }
     }
 

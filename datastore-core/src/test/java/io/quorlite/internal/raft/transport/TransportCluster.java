@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft.transport;
 
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class TransportCluster implements AutoCloseable {
 
     /** Connects {@code from} to a member and waits until the connection is established. */
     public static void connect(PeerTransport from, long toMemberId) throws InterruptedException {
-        Await.until("connected", () -> from.connect(toMemberId));
+        Polling.await("connected", () -> from.connect(toMemberId));
     }
 
     /** Returns the failure of a call that must fail. */

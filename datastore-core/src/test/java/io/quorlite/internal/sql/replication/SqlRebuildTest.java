@@ -1,10 +1,10 @@
 package io.quorlite.internal.sql.replication;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.repeat;
 import static io.quorlite.datastore.TestSqlClient.values;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.Datastore;

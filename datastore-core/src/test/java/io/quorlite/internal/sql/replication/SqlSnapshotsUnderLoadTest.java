@@ -1,9 +1,9 @@
 package io.quorlite.internal.sql.replication;
 
-import static io.quorlite.datastore.LoopbackCluster.await;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.TestSqlClient.awaitValues;
 import static io.quorlite.datastore.TestSqlClient.repeat;
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.Datastore;

@@ -10,6 +10,7 @@ import io.quorlite.datastore.TestSqlClient;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.SingleJdk;
@@ -116,7 +117,7 @@ class HostileSqlTest {
     /** Retries if a leader change rolled the statement back. */
     private static String stateOf(Datastore member, String sql) throws Exception {
         AtomicReference<String> state = new AtomicReference<>(OK);
-        LoopbackCluster.await("a result", () -> {
+        Polling.await("a result", () -> {
             try {
                 DatabasesTest.run(member, "hostile", sql);
                 return true;

@@ -1,5 +1,6 @@
 package io.quorlite.etcd.internal.metrics;
 
+import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -131,14 +131,6 @@ class EtcdMetricsTest {
         server.stop();
         other.close();
         store.close();
-    }
-
-    private static void await(String what, Callable<Boolean> level) throws Exception {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!level.call()) {
-            assertThat(System.nanoTime()).as("waited in vain until " + what).isLessThan(endNanos);
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
     }
 
     private static ScrapedMetrics scrape() throws Exception {
