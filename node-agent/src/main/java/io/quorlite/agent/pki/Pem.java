@@ -1,9 +1,10 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.server.internal.tls.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -12,10 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import java.util.NoSuchElementException;
 
 /** Reads and writes certificates and private keys in PEM format. */
 public final class Pem {
@@ -39,20 +37,13 @@ public final class Pem {
      * Parses the private key in {@code text}, which must be unencrypted and in PKCS#8 or a traditional OpenSSL format.
      */
     public static PrivateKey privateKey(String text) throws CertificateException {
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
-            JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-            // OpenSSL writes the curve parameters before the key; skip them
-            for (Object read = parser.readObject(); read != null; read = parser.readObject()) {
-                if (read instanceof PrivateKeyInfo info) {
-                    return converter.getPrivateKey(info);
-                } else if (read instanceof PEMKeyPair pair) {
-                    return converter.getKeyPair(pair).getPrivate();
-                }
-            }
-        } catch (IOException | RuntimeException e) {
+        try {
+            return PemBlocks.privateKey(text).orElseThrow();
+        } catch (NoSuchElementException e) {
+            throw new CertificateException("no private key found in the PEM data, or the key is password-protected");
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new CertificateException("the private key cannot be read", e);
         }
-        throw new CertificateException("no private key found in the PEM data, or the key is password-protected");
     }
 
     public static String of(List<X509Certificate> certificates) {
