@@ -1,32 +1,50 @@
 package io.quorlite.etcd.internal.jwt;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.util.Base64;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
+import com.nimbusds.jose.jwk.Curve;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.text.ParseException;
+import java.util.Arrays;
 import java.util.Optional;
-import javax.crypto.spec.SecretKeySpec;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A key and algorithm for signing and verifying JSON Web Tokens. Immutable and thread-safe. */
 public final class JwtKey {
-    private final JwtAlgorithm method;
-    private final @Nullable Key signing;
-    private final Key verifying;
-    private final String header;
+    /**
+     * The length to which a shorter HMAC secret is padded with zeros. etcd accepts secrets of any length, but Nimbus does
+     * not. HMAC itself pads a secret with zeros to at least this length, so signatures do not change.
+     */
+    private static final int SECRET_BYTES_MIN = 64;
 
-    private JwtKey(JwtAlgorithm method, @Nullable Key signing, Key verifying) {
-        this.method = method;
-        this.signing = signing;
-        this.verifying = verifying;
-        JsonObject header = new JsonObject();
-        header.addProperty("alg", method.name());
-        header.addProperty("typ", "JWT");
-        this.header = encode(header);
+    private final JWSAlgorithm algorithm;
+    private final @Nullable JWSSigner signer;
+    private final JWSVerifier verifier;
+
+    private JwtKey(JWSAlgorithm algorithm, @Nullable JWSSigner signer, JWSVerifier verifier) {
+        this.algorithm = algorithm;
+        this.signer = signer;
+        this.verifier = verifier;
     }
 
     /**
@@ -39,44 +57,66 @@ public final class JwtKey {
      * @throws IllegalArgumentException if the algorithm and keys do not match; the message is suitable for users
      */
     public static JwtKey of(String method, byte @Nullable [] privateKey, byte @Nullable [] publicKey) {
-        JwtAlgorithm known = JwtAlgorithm.of(method);
-        JwtKey key = known.isSymmetric() ? shared(known, privateKey) : pair(known, privateKey, publicKey);
-        if (key.canSign() && key.verify(key.sign(new JsonObject())).isEmpty()) {
-            throw new IllegalArgumentException("the public key does not match the private key");
+        if (!method.matches("(HS|RS|PS|ES)(256|384|512)")) {
+            throw new IllegalArgumentException("unknown JWT signing method '" + method
+                    + "'; use HS, RS, PS or ES with 256, 384 or 512, such as RS256");
         }
-        return key;
+        JWSAlgorithm algorithm = JWSAlgorithm.parse(method);
+        try {
+            JwtKey key = JWSAlgorithm.Family.HMAC_SHA.contains(algorithm)
+                    ? shared(algorithm, privateKey)
+                    : pair(algorithm, privateKey, publicKey);
+            if (key.canSign() && key.verify(key.sign(new JsonObject())).isEmpty()) {
+                throw new IllegalArgumentException("the public key does not match the private key");
+            }
+            return key;
+        } catch (JOSEException e) {
+            throw new IllegalArgumentException("the key cannot be used with " + method + ": " + e.getMessage(), e);
+        }
     }
 
-    private static JwtKey shared(JwtAlgorithm method, byte @Nullable [] secret) {
+    private static JwtKey shared(JWSAlgorithm algorithm, byte @Nullable [] secret) throws JOSEException {
         if (secret == null || secret.length == 0) {
             throw new IllegalArgumentException(
-                    method.name() + " needs a private key: a non-empty shared secret of any bytes");
+                    algorithm + " needs a private key: a non-empty shared secret of any bytes");
         }
-        Key key = new SecretKeySpec(secret, method.name());
-        return new JwtKey(method, key, key);
+        byte[] padded = Arrays.copyOf(secret, Math.max(secret.length, SECRET_BYTES_MIN));
+        return new JwtKey(algorithm, new MACSigner(padded), new MACVerifier(padded));
     }
 
-    private static JwtKey pair(JwtAlgorithm method, byte @Nullable [] privateKey, byte @Nullable [] publicKey) {
-        PemKeys keys = new PemKeys(method.keyAlgorithm());
-        JwtKey key;
-        if (privateKey != null) {
-            key = new JwtKey(
-                    method,
-                    keys.privateKey(privateKey),
-                    publicKey == null ? keys.publicKeyOf(privateKey) : keys.publicKey(publicKey));
-        } else if (publicKey != null) {
-            key = new JwtKey(method, null, keys.publicKey(publicKey));
+    private static JwtKey pair(JWSAlgorithm algorithm, byte @Nullable [] privatePem, byte @Nullable [] publicPem)
+            throws JOSEException {
+        PemKeys keys = new PemKeys(JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
+        PrivateKey signing = privatePem == null ? null : keys.privateKey(privatePem);
+        PublicKey verifying;
+        if (publicPem != null) {
+            verifying = keys.publicKey(publicPem);
+        } else if (privatePem != null) {
+            verifying = keys.publicKeyOf(privatePem);
         } else {
             throw new IllegalArgumentException(
-                    method.name() + " needs a private key to sign tokens, or a public key to only verify them");
+                    algorithm + " needs a private key to sign tokens, or a public key to only verify them");
         }
-        method.require(key.verifying);
-        return key;
+        if (verifying instanceof ECPublicKey point) {
+            Curve curve = Curve.forJWSAlgorithm(algorithm).iterator().next();
+            if (!curve.equals(Curve.forECParameterSpec(point.getParams()))) {
+                throw new IllegalArgumentException(algorithm + " needs a key on the curve " + curve);
+            }
+            return new JwtKey(
+                    algorithm,
+                    signing == null ? null : new ECDSASigner((ECPrivateKey) signing),
+                    new ECDSAVerifier(point));
+        }
+        // etcd also accepts RSA keys of fewer than 2048 bits.
+        return new JwtKey(
+                algorithm,
+                signing == null ? null : new RSASSASigner(signing, Set.of(AllowWeakRSAKey.getInstance())),
+                new RSASSAVerifier((RSAPublicKey) verifying));
     }
 
     /** Returns whether this key can sign as well as verify. */
     public boolean canSign() {
-        return signing != null;
+        return signer != null;
     }
 
     /**
@@ -85,59 +125,30 @@ public final class JwtKey {
      * @throws IllegalStateException if this key can only verify (see {@link #canSign})
      */
     public String sign(JsonObject claims) {
-        if (signing == null) {
+        if (signer == null) {
             throw new IllegalStateException("cannot sign a token with only a public key");
         }
-        String signed = header + "." + encode(claims);
+        JWSObject token = new JWSObject(
+                new JWSHeader.Builder(algorithm).type(JOSEObjectType.JWT).build(), new Payload(claims.toString()));
         try {
-            return signed + "." + encode(method.sign(signing, ascii(signed)));
-        } catch (GeneralSecurityException e) {
+            token.sign(signer);
+        } catch (JOSEException e) {
             throw new IllegalArgumentException("the key cannot sign: " + e.getMessage(), e);
         }
+        return token.serialize();
     }
 
     /** Returns the claims of a token that was signed with this key, or empty for any other string. */
     public Optional<JsonObject> verify(String token) {
-        String[] parts = token.split("\\.", -1);
-        if (parts.length != 3) {
-            return Optional.empty();
-        }
         try {
-            byte[] signed = ascii(parts[0] + "." + parts[1]);
-            return method.verify(verifying, signed, decode(parts[2])) && hasExpectedAlgorithm(object(parts[0]))
-                    ? Optional.of(object(parts[1]))
+            JWSObject parsed = JWSObject.parse(token);
+            return parsed.getHeader().getAlgorithm().equals(algorithm)
+                            && parsed.verify(verifier)
+                            && JsonParser.parseString(parsed.getPayload().toString()) instanceof JsonObject claims
+                    ? Optional.of(claims)
                     : Optional.empty();
-        } catch (GeneralSecurityException | IllegalArgumentException | JsonParseException e) {
+        } catch (ParseException | JOSEException | RuntimeException malformed) {
             return Optional.empty();
         }
-    }
-
-    private boolean hasExpectedAlgorithm(JsonObject header) {
-        JsonElement named = header.get("alg");
-        return named != null && named.isJsonPrimitive() && named.getAsString().equals(method.name());
-    }
-
-    private static JsonObject object(String part) {
-        JsonElement read = JsonParser.parseString(new String(decode(part), StandardCharsets.UTF_8));
-        if (read instanceof JsonObject object) {
-            return object;
-        }
-        throw new IllegalArgumentException("the JWT header or payload is not a JSON object");
-    }
-
-    private static String encode(JsonObject object) {
-        return encode(object.toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static String encode(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    }
-
-    private static byte[] decode(String part) {
-        return Base64.getUrlDecoder().decode(part);
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

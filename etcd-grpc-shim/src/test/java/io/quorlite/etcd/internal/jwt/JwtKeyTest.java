@@ -14,6 +14,8 @@ import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -109,6 +111,30 @@ class JwtKeyTest {
         assertThat(key.verify(key.sign(claims("a")))).contains(claims("a"));
         assertThat(JwtKey.of(method, text("any bytes"), null).verify(key.sign(claims("a"))))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, 1", "256, 64", "256, 65", "384, 1", "384, 65", "512, 1", "512, 63", "512, 129"})
+    void hmacSignsWithASecretOfAnyLengthAsGiven(int bits, int length) throws GeneralSecurityException {
+        byte[] secret = text("s".repeat(length));
+        Mac mac = Mac.getInstance("HmacSHA" + bits);
+        mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
+
+        String token = JwtKey.of("HS" + bits, secret, null).sign(claims("a"));
+
+        int dot = token.lastIndexOf('.');
+        assertThat(Base64.getUrlDecoder().decode(token.substring(dot + 1)))
+                .isEqualTo(mac.doFinal(text(token.substring(0, dot))));
+    }
+
+    @Test
+    void acceptsAShortRsaKeyAsEtcdDoes() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(1024);
+        JwtKey key = JwtKey.of(
+                "RS256", pem("PRIVATE KEY", generator.generateKeyPair().getPrivate()), null);
+
+        assertThat(key.verify(key.sign(claims("a")))).contains(claims("a"));
     }
 
     /** Uses the example from RFC 7515, appendix A.1. */
