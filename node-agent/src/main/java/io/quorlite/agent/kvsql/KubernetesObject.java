@@ -4,7 +4,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
-import io.quorlite.agent.kvsql.ProtoFields.MalformedException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -32,9 +34,9 @@ final class KubernetesObject {
             return null;
         }
         try {
-            return envelope(new ProtoFields(value, PROTOBUF.length, value.length - PROTOBUF.length))
+            return envelope(CodedInputStream.newInstance(value, PROTOBUF.length, value.length - PROTOBUF.length))
                     .toString();
-        } catch (MalformedException e) {
+        } catch (IOException e) {
             return null;
         }
     }
@@ -76,19 +78,21 @@ final class KubernetesObject {
      * Decodes Kubernetes' protobuf envelope {@code runtime.Unknown}, and returns the {@code apiVersion}, {@code kind}
      * and {@code metadata} of the object in it.
      */
-    private static JsonObject envelope(ProtoFields unknown) throws MalformedException {
+    private static JsonObject envelope(CodedInputStream unknown) throws IOException {
         JsonObject object = new JsonObject();
-        while (unknown.next()) {
-            if (unknown.number() == 1) {
-                ProtoFields type = unknown.asMessage();
-                while (type.next()) {
-                    object.addProperty(type.number() == 1 ? "apiVersion" : "kind", type.asText());
+        while (unknown.readTag() != 0) {
+            if (field(unknown) == 1) {
+                CodedInputStream type = nested(unknown);
+                while (type.readTag() != 0) {
+                    object.addProperty(field(type) == 1 ? "apiVersion" : "kind", text(type));
                 }
-            } else if (unknown.number() == 2) {
-                ProtoFields raw = unknown.asMessage();
-                if (raw.next() && raw.number() == 1) {
-                    object.add("metadata", metadata(raw.asMessage()));
+            } else if (field(unknown) == 2) {
+                CodedInputStream raw = nested(unknown);
+                if (raw.readTag() != 0 && field(raw) == 1) {
+                    object.add("metadata", metadata(nested(raw)));
                 }
+            } else {
+                skip(unknown);
             }
         }
         return object;
@@ -98,23 +102,23 @@ final class KubernetesObject {
      * Decodes Kubernetes' {@code meta.v1.ObjectMeta} protobuf message, which is the first field of every stored object,
      * into JSON.
      */
-    private static JsonObject metadata(ProtoFields meta) throws MalformedException {
+    private static JsonObject metadata(CodedInputStream meta) throws IOException {
         JsonObject metadata = new JsonObject();
-        while (meta.next()) {
-            switch (meta.number()) {
-                case 1 -> metadata.addProperty("name", meta.asText());
-                case 2 -> addText(metadata, "generateName", meta.asText());
-                case 3 -> addText(metadata, "namespace", meta.asText());
-                case 5 -> addText(metadata, "uid", meta.asText());
-                case 7 -> metadata.addProperty("generation", meta.asLong());
-                case 8 -> metadata.addProperty("creationTimestamp", time(meta.asMessage()));
-                case 9 -> metadata.addProperty("deletionTimestamp", time(meta.asMessage()));
-                case 11 -> addEntry(metadata, "labels", meta.asMessage());
-                case 12 -> addEntry(metadata, "annotations", meta.asMessage());
-                case 13 -> array(metadata, "ownerReferences").add(owner(meta.asMessage()));
-                case 14 -> array(metadata, "finalizers").add(meta.asText());
-                case 17 -> array(metadata, "managedFields").add(change(meta.asMessage()));
-                default -> {}
+        while (meta.readTag() != 0) {
+            switch (field(meta)) {
+                case 1 -> metadata.addProperty("name", text(meta));
+                case 2 -> addText(metadata, "generateName", text(meta));
+                case 3 -> addText(metadata, "namespace", text(meta));
+                case 5 -> addText(metadata, "uid", text(meta));
+                case 7 -> metadata.addProperty("generation", integer(meta));
+                case 8 -> metadata.addProperty("creationTimestamp", time(nested(meta)));
+                case 9 -> metadata.addProperty("deletionTimestamp", time(nested(meta)));
+                case 11 -> addEntry(metadata, "labels", nested(meta));
+                case 12 -> addEntry(metadata, "annotations", nested(meta));
+                case 13 -> array(metadata, "ownerReferences").add(owner(nested(meta)));
+                case 14 -> array(metadata, "finalizers").add(text(meta));
+                case 17 -> array(metadata, "managedFields").add(change(nested(meta)));
+                default -> skip(meta);
             }
         }
         return metadata;
@@ -127,22 +131,26 @@ final class KubernetesObject {
         }
     }
 
-    private static String time(ProtoFields time) throws MalformedException {
+    private static String time(CodedInputStream time) throws IOException {
         long seconds = 0;
-        while (time.next()) {
-            seconds = time.number() == 1 ? time.asLong() : seconds;
+        while (time.readTag() != 0) {
+            if (field(time) == 1) {
+                seconds = integer(time);
+            } else {
+                skip(time);
+            }
         }
         return Instant.ofEpochSecond(Math.floorMod(seconds, 1L << 38)).toString();
     }
 
-    private static void addEntry(JsonObject metadata, String map, ProtoFields entry) throws MalformedException {
+    private static void addEntry(JsonObject metadata, String map, CodedInputStream entry) throws IOException {
         String key = "";
         String value = "";
-        while (entry.next()) {
-            if (entry.number() == 1) {
-                key = entry.asText();
+        while (entry.readTag() != 0) {
+            if (field(entry) == 1) {
+                key = text(entry);
             } else {
-                value = entry.asText();
+                value = text(entry);
             }
         }
         if (!metadata.has(map)) {
@@ -162,32 +170,61 @@ final class KubernetesObject {
      * Decodes one entry of a Kubernetes object's {@code metadata.managedFields} into JSON, omitting its list of fields
      * ({@code fieldsV1}).
      */
-    private static JsonObject change(ProtoFields entry) throws MalformedException {
+    private static JsonObject change(CodedInputStream entry) throws IOException {
         JsonObject change = new JsonObject();
-        while (entry.next()) {
-            switch (entry.number()) {
-                case 1 -> change.addProperty("manager", entry.asText());
-                case 2 -> change.addProperty("operation", entry.asText());
-                case 4 -> change.addProperty("time", time(entry.asMessage()));
-                case 8 -> addText(change, "subresource", entry.asText());
-                default -> {}
+        while (entry.readTag() != 0) {
+            switch (field(entry)) {
+                case 1 -> change.addProperty("manager", text(entry));
+                case 2 -> change.addProperty("operation", text(entry));
+                case 4 -> change.addProperty("time", time(nested(entry)));
+                case 8 -> addText(change, "subresource", text(entry));
+                default -> skip(entry);
             }
         }
         return change;
     }
 
-    private static JsonObject owner(ProtoFields reference) throws MalformedException {
+    private static JsonObject owner(CodedInputStream reference) throws IOException {
         JsonObject owner = new JsonObject();
-        while (reference.next()) {
-            switch (reference.number()) {
-                case 1 -> owner.addProperty("kind", reference.asText());
-                case 3 -> owner.addProperty("name", reference.asText());
-                case 4 -> owner.addProperty("uid", reference.asText());
-                case 5 -> owner.addProperty("apiVersion", reference.asText());
-                case 6 -> owner.addProperty("controller", reference.asLong() != 0);
-                default -> {}
+        while (reference.readTag() != 0) {
+            switch (field(reference)) {
+                case 1 -> owner.addProperty("kind", text(reference));
+                case 3 -> owner.addProperty("name", text(reference));
+                case 4 -> owner.addProperty("uid", text(reference));
+                case 5 -> owner.addProperty("apiVersion", text(reference));
+                case 6 -> owner.addProperty("controller", integer(reference) != 0);
+                default -> skip(reference);
             }
         }
         return owner;
+    }
+
+    private static int field(CodedInputStream message) {
+        return WireFormat.getTagFieldNumber(message.getLastTag());
+    }
+
+    private static void skip(CodedInputStream message) throws IOException {
+        var unused = message.skipField(message.getLastTag());
+    }
+
+    private static long integer(CodedInputStream message) throws IOException {
+        return require(message, WireFormat.WIRETYPE_VARINT).readInt64();
+    }
+
+    private static String text(CodedInputStream message) throws IOException {
+        return require(message, WireFormat.WIRETYPE_LENGTH_DELIMITED).readStringRequireUtf8();
+    }
+
+    private static CodedInputStream nested(CodedInputStream message) throws IOException {
+        return require(message, WireFormat.WIRETYPE_LENGTH_DELIMITED)
+                .readBytes()
+                .newCodedInput();
+    }
+
+    private static CodedInputStream require(CodedInputStream message, int wireType) throws IOException {
+        if (WireFormat.getTagWireType(message.getLastTag()) != wireType) {
+            throw new InvalidProtocolBufferException("field " + field(message) + " has an unexpected wire type");
+        }
+        return message;
     }
 }
