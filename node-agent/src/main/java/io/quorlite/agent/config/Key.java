@@ -7,75 +7,78 @@ import java.util.Optional;
 /** A configuration setting, with its path in the file, command-line option, environment variable and default. */
 public enum Key {
     API_VERSION("apiVersion", "", Configuration.API_VERSION, "the version of this file's format"),
-    NAME("name", "--name", "", "this node's name, fixed by init or join"),
-    DATA_DIR("dataDir", "--data-dir", "", "the node's data directory; valid only in a file given with --config"),
+    NAME("name", "--name NAME", "", "this node's name, fixed by init or join"),
+    DATA_DIR("dataDir", "--data-dir DIR", "", "the node's data directory; valid only in a file given with --config"),
     LISTEN_CLIENT(
-            "listen.client", "--listen-client", "", "the listen addresses of the etcd v3 API, separated by commas"),
-    LISTEN_PEER("listen.peer", "--listen-peer", "", "the listen address for Raft traffic"),
-    LISTEN_ADMIN("listen.admin", "--listen-admin", "", "the listen address of the admin API, which uses TLS"),
+            "listen.client",
+            "--listen-client HOST:PORT",
+            "",
+            "the listen addresses of the etcd v3 API, separated by commas"),
+    LISTEN_PEER("listen.peer", "--listen-peer HOST:PORT", "", "the listen address for Raft traffic"),
+    LISTEN_ADMIN("listen.admin", "--listen-admin HOST:PORT", "", "the listen address of the admin API, which uses TLS"),
     CORS(
             "listen.cors",
-            "--cors",
+            "--cors ORIGIN",
             "",
             "the CORS origins that may use the etcd API, such as https://ui.example.org, or * for all"),
     ADVERTISE_HOST(
             "advertise.host",
-            "--advertise",
+            "--advertise HOST",
             "",
             "the address or host name at which other nodes and clients reach this node"),
-    VOTERS("cluster.voters", "--voters", "3", "the target number of voters: 3, 5 or 7"),
+    VOTERS("cluster.voters", "--voters N", "3", "the target number of voters: 3, 5 or 7"),
     STANDBYS(
             "cluster.standbys",
-            "--standbys",
+            "--standbys N",
             "3",
             "the target number of standbys, which can be promoted to replace a voter: 0 to 6"),
     FAILURE_DOMAIN(
-            "cluster.failureDomain", "--failure-domain", "", "this node's failure domain, such as a rack or site"),
+            "cluster.failureDomain", "--failure-domain NAME", "", "this node's failure domain, such as a rack or site"),
     ELECTION_TIMEOUT(
             "raft.electionTimeout",
-            "--election-timeout",
+            "--election-timeout TIME",
             "500ms",
             "the Raft election timeout; an unresponsive leader is replaced after four to eight times" + " this value"),
     SNAPSHOT_ENTRIES(
             "raft.snapshotEntries",
-            "--snapshot-entries",
+            "--snapshot-entries N",
             "10000",
             "the number of entries between compactions of the Raft log"),
     LOG_TAIL_ENTRIES(
             "raft.logTailEntries",
-            "--log-tail-entries",
+            "--log-tail-entries N",
             "5000",
             "the number of entries that a Raft log compaction keeps for lagging nodes"),
     WATCH_PROGRESS_INTERVAL(
             "watch.progressInterval",
-            "--watch-progress-notify-interval",
+            "--watch-progress-notify-interval DURATION",
             "1m",
             "the interval of progress notifications on idle watches that request them"),
     QUOTA(
             "storage.quotaBytes",
-            "--quota",
+            "--quota SIZE",
             "8GiB",
             "the storage quota for keys and their history, above which writes are rejected"),
     SQL_QUOTA(
             "storage.sqlQuotaBytes",
-            "--sql-quota",
+            "--sql-quota SIZE",
             "0",
             "the storage quota for all SQL databases together; 0 means no quota"),
     MAX_REQUEST_BYTES(
             "requests.maxBytes",
-            "--max-request-bytes",
+            "--max-request-bytes SIZE",
             "1.5MiB",
             "the maximum size of a write request; use the same value on all nodes"),
     MAX_TXN_OPS(
-            "requests.maxTxnOps", "--max-txn-ops", "128", "the maximum number of operations in an etcd transaction"),
+            "requests.maxTxnOps", "--max-txn-ops N", "128", "the maximum number of operations in an etcd transaction"),
     COMPACTION_MODE(
             "compaction.mode",
-            "--auto-compaction-mode",
+            "--auto-compaction-mode MODE",
             "periodic",
             "the unit of the compaction retention: periodic for time, revision for revisions"),
     COMPACTION_RETENTION(
             "compaction.retention",
-            "--auto-compaction-retention",
+            "--auto-compaction-retention TIME|N",
             "0",
             "the history that automatic compaction keeps, such as 8h or 10000 revisions; 0 disables"
                     + " it, which suits Kubernetes because its API server compacts"),
@@ -94,14 +97,14 @@ public enum Key {
             "the file whose first line is the passphrase that encrypts scheduled backups"),
     AUTH_TOKEN(
             "auth.token",
-            "--auth-token",
+            "--auth-token KIND",
             "simple",
             "the type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use"
                     + " the same value on all nodes"),
     TLS_MODE("tls.mode", "", "none", "auto: mutual TLS on every TCP port; none: plaintext, on loopback addresses only"),
     CERTIFICATE_LIFETIME("tls.certificateLifetime", "", "365d", "the validity period of certificates"),
-    LOG_LEVEL("log.level", "--log-level", "info", "the log level: error, warn, info, debug or trace"),
-    LOG_FORMAT("log.format", "--log-format", "text", "the log format: text, or json for one object per line"),
+    LOG_LEVEL("log.level", "--log-level LEVEL", "info", "the log level: error, warn, info, debug or trace"),
+    LOG_FORMAT("log.format", "--log-format FORMAT", "text", "the log format: text, or json for one object per line"),
     TRACING_ENDPOINT(
             "tracing.endpoint",
             "",
@@ -115,12 +118,16 @@ public enum Key {
 
     private final String path;
     private final String option;
+    private final String valueLabel;
     private final String defaultValue;
     private final String description;
 
-    Key(String path, String option, String defaultValue, String description) {
+    /** @param usage the command-line option and the label of its value, such as {@code --quota SIZE}; empty if there is no option */
+    Key(String path, String usage, String defaultValue, String description) {
         this.path = path;
-        this.option = option;
+        int space = usage.indexOf(' ');
+        this.option = usage.substring(0, Math.max(0, space));
+        this.valueLabel = usage.substring(space + 1);
         this.defaultValue = defaultValue;
         this.description = description;
     }
@@ -150,6 +157,23 @@ public enum Key {
 
     public String description() {
         return description;
+    }
+
+    /** Returns the label of the option's value in the help, such as {@code SIZE}. */
+    public String valueLabel() {
+        return valueLabel;
+    }
+
+    /** Returns the default for the help, or an empty string if there is none. Some defaults depend on the host or the command. */
+    public String defaultText() {
+        return switch (this) {
+            case NAME -> "the host name; 'default' for run";
+            case LISTEN_CLIENT -> "port 2379; 127.0.0.1:2379 for run";
+            case LISTEN_PEER -> "port 2380, or this node's address in --initial-cluster";
+            case LISTEN_ADMIN -> "port 2382 of this node's address";
+            case CORS -> "none";
+            default -> defaultValue;
+        };
     }
 
     /** Finds a key by path, ignoring case, hyphens and underscores, so that {@code failure-domain} matches too. */
