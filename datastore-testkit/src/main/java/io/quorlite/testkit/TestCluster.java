@@ -3,7 +3,7 @@ package io.quorlite.testkit;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.HashResult;
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
 import java.io.IOException;
@@ -260,7 +260,7 @@ public class TestCluster implements AutoCloseable {
         ending.members().forEach(TestMember::kill); // a graceful stop would waste time transferring leadership
         try {
             ending.network().close();
-            Directories.deleteTree(ending.directory());
+            FileTrees.delete(ending.directory());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.backups;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +113,6 @@ public final class BackupCost implements Callable<Integer> {
 
     private static void end(Agent agent, Path node) throws IOException, InterruptedException {
         var unused = agent.run("stop", "--data-dir", node.toString());
-        Directories.deleteTree(node);
+        FileTrees.delete(node);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.micro;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +37,6 @@ public final class Samples {
     }
 
     public static void delete(Path folder) throws IOException {
-        Directories.deleteTree(folder);
+        FileTrees.delete(folder);
     }
 }

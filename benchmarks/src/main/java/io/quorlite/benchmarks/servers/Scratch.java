@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.servers;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -46,7 +46,7 @@ public final class Scratch {
             return;
         }
         try {
-            Directories.deleteTree(directory);
+            FileTrees.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);
         }

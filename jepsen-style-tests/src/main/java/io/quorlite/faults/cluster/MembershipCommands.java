@@ -2,7 +2,7 @@ package io.quorlite.faults.cluster;
 
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.NodeProcess;
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -237,7 +237,7 @@ public final class MembershipCommands {
 
     private static void empty(Path folder) throws IOException {
         if (Files.exists(folder)) {
-            Directories.deleteTree(folder);
+            FileTrees.delete(folder);
         }
     }
 

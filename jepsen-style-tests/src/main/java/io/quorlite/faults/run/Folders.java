@@ -1,6 +1,6 @@
 package io.quorlite.faults.run;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class Folders {
             remove(folder.toRealPath());
             Files.delete(folder);
         } else if (Files.exists(folder)) {
-            Directories.deleteTree(folder);
+            FileTrees.delete(folder);
         }
     }
 }

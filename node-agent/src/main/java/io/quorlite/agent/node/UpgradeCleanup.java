@@ -3,7 +3,7 @@ package io.quorlite.agent.node;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ final class UpgradeCleanup {
 
     private static void delete(Path directory) {
         try {
-            Directories.deleteTree(directory);
+            FileTrees.delete(directory);
         } catch (IOException e) {
             LOG.warn("cannot delete the obsolete upgrade rollback files in {}", directory, e);
         }

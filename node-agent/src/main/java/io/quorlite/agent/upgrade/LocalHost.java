@@ -12,7 +12,7 @@ import io.quorlite.agent.service.InstalledService;
 import io.quorlite.agent.service.ServiceProgram;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,7 +175,7 @@ final class LocalHost implements NodeHost {
     @Override
     public void deleteDatabaseCopy() throws IOException {
         if (Files.isDirectory(databaseCopy)) {
-            Directories.deleteTree(databaseCopy);
+            FileTrees.delete(databaseCopy);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.soak.cluster;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +78,6 @@ public final class Members implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         end();
-        Directories.deleteTree(folder);
+        FileTrees.delete(folder);
     }
 }

@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -30,9 +31,11 @@ public final class PemBlocks {
             return Optional.empty();
         }
         PrivateKeyInfo key = toPkcs8(block);
-        return Optional.of(KeyFactory.getInstance(
-                        key.getPrivateKeyAlgorithm().getAlgorithm().getId())
-                .generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded())));
+        ASN1ObjectIdentifier oid = key.getPrivateKeyAlgorithm().getAlgorithm();
+        // The JDK finds its other key factories by OID.
+        String algorithm = oid.equals(X9ObjectIdentifiers.id_ecPublicKey) ? "EC" : oid.getId();
+        return Optional.of(
+                KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded())));
     }
 
     private static PrivateKeyInfo toPkcs8(PemObject block) throws IOException {

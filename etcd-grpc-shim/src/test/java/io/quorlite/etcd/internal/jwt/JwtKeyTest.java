@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -14,6 +20,7 @@ import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import java.util.Set;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -125,6 +132,21 @@ class JwtKeyTest {
         int dot = token.lastIndexOf('.');
         assertThat(Base64.getUrlDecoder().decode(token.substring(dot + 1)))
                 .isEqualTo(mac.doFinal(text(token.substring(0, dot))));
+    }
+
+    @Test
+    void rejectsATokenWithAnUnknownCriticalHeader() throws JOSEException {
+        byte[] secret = text("s".repeat(64));
+        JwtKey key = JwtKey.of("HS256", secret, null);
+        JWSHeader.Builder header = new JWSHeader.Builder(JWSAlgorithm.HS256).customParam("extension", true);
+        JWSObject optional = new JWSObject(header.build(), new Payload("{}"));
+        JWSObject critical =
+                new JWSObject(header.criticalParams(Set.of("extension")).build(), new Payload("{}"));
+        optional.sign(new MACSigner(secret));
+        critical.sign(new MACSigner(secret));
+
+        assertThat(key.verify(optional.serialize())).isPresent();
+        assertThat(key.verify(critical.serialize())).isEmpty();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -51,7 +51,7 @@ final class CopyDirectory implements AutoCloseable {
             return new CopyDirectory(root, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
-            Directories.deleteTree(root);
+            FileTrees.delete(root);
             throw e;
         }
     }
@@ -93,7 +93,7 @@ final class CopyDirectory implements AutoCloseable {
 
     private static void deleteIfPossible(Path directory) {
         try {
-            Directories.deleteTree(directory);
+            FileTrees.delete(directory);
         } catch (IOException | UncheckedIOException e) {
             // The next command that creates such a directory retries the deletion.
         }
@@ -102,7 +102,7 @@ final class CopyDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (lock) {
-            Directories.deleteTree(root);
+            FileTrees.delete(root);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.node.NodeSettings;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.Directories;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +171,7 @@ public final class RestoredFolder {
     private static void delete(Path directory, List<Path> before) throws IOException {
         for (Path entry : entries(directory)) {
             if (!before.contains(entry)) {
-                Directories.deleteTree(entry);
+                FileTrees.delete(entry);
             }
         }
     }

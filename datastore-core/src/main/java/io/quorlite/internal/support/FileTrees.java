@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Operations on directory trees. */
-public final class Directories {
-    private Directories() {}
+public final class FileTrees {
+    private FileTrees() {}
 
     /** Deletes a file, or a directory with its contents, if it exists. Symbolic links are deleted and not followed. */
-    public static void deleteTree(Path root) throws IOException {
+    public static void delete(Path root) throws IOException {
         if (Files.notExists(root, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
