@@ -32,6 +32,7 @@
     <dependency><groupId>io.quorlite</groupId><artifactId>node-agent</artifactId><scope>test</scope></dependency>
     <!-- recorded kube-apiserver traffic and its replay code -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
