@@ -31,6 +31,7 @@
         <executions>
           <execution>
             <goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/quorlite/jdbc/session/**</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,7 +1,5 @@
 package io.quorlite.internal.simulation;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.sql.write.SteppedWrite;
 import java.io.IOException;
@@ -17,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A deterministic simulation of a cluster, in one thread and in virtual time. Members are real except for the Raft
@@ -25,10 +22,6 @@ import org.slf4j.LoggerFactory;
  * installs and power losses. The seed determines the run.
  */
 final class DatastoreSimulation {
-    static {
-        // Members crash thousands of times here, which would flood the log.
-        ((Logger) LoggerFactory.getLogger("io.quorlite.internal")).setLevel(Level.OFF);
-    }
 
     // covers request timeouts, lease expiry and the last role changes
     private static final long SETTLE_NANOS = 30 * Simulation.SECOND;

@@ -2,6 +2,7 @@ package io.quorlite.internal.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +37,22 @@ class DatastoreSimulationTest {
     private static final int MUTANT_SEEDS = 60;
 
     private static final double MINUTES = 0.7; // a few thousand seeds
+
+    /** Members crash thousands of times here, which would flood the log. */
+    @BeforeAll
+    static void silenceMembers() {
+        membersLog().setLevel(Level.OFF);
+    }
+
+    /** Later tests in this JVM read the log, or print it if they fail. */
+    @AfterAll
+    static void restoreLog() {
+        membersLog().setLevel(null);
+    }
+
+    private static ch.qos.logback.classic.Logger membersLog() {
+        return (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.quorlite.internal");
+    }
 
     @Test
     void sameSeedProducesSameTrace() {
