@@ -47,7 +47,10 @@ public final class AuthException extends RuntimeException {
          * them has not been finalized.
          */
         NOT_FINALIZED,
-        /** A name, user or role is too large for a system record, or there are too many users and roles. */
+        /**
+         * A name, user or role is too large to be stored in the cluster metadata, or there are too many users and
+         * roles.
+         */
         REQUEST_TOO_LARGE
     }
 

@@ -89,10 +89,10 @@ public final class Rights {
     }
 
     /**
-     * Checks that the caller may write all of {@code keys}. Skips over each permitted key range instead of testing
-     * every key, so many keys are cheap to check.
+     * Checks that the caller may write every key of a sorted key set. The check skips over each permitted key range
+     * instead of testing every key, so it is cheap even for a large set.
      *
-     * @param keys returns the first key at or after its argument, or null if there is none
+     * @param keys searches the set: returns the first key at or after its argument, or null if there is none
      */
     public void requireWriteOfAll(Function<Bytes, @Nullable Bytes> keys) {
         if (root) {

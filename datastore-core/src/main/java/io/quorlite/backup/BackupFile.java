@@ -34,10 +34,10 @@ public final class BackupFile {
     }
 
     /**
-     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot, which members check
-     * before an online restore. Takes time in proportion to the number of keys.
+     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot. Members check these
+     * values before an online restore. Takes time in proportion to the number of keys.
      *
-     * @throws DamagedBackupException if the file is neither, or is truncated
+     * @throws DamagedBackupException if the file is neither a backup nor an etcd snapshot, or is truncated
      */
     public static BackupFacts facts(Path file) throws IOException {
         return BackupFiles.facts(file);

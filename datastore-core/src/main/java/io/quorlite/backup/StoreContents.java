@@ -30,7 +30,10 @@ public record StoreContents(
                 DatabaseBackup.names(records).values().stream().sorted().toList());
     }
 
-    /** Reads the contents of a backup or an etcd snapshot. */
+    /**
+     * Reads the names of the users, roles and SQL databases, and the authentication setting, from a backup or an etcd
+     * snapshot.
+     */
     public static StoreContents of(Path file) throws IOException {
         if (!EtcdSnapshot.isEtcdSnapshot(file)) {
             return of(StoreFile.records(DataDirectory.checkedAbsolutePath(file)));

@@ -34,6 +34,7 @@ public interface ClusterMembers {
      *
      * <p>A voter that failed just after its last response still counts as reachable. A caller that acts on the result
      * should therefore repeat the check for a while, passing the time since its first check as {@code heardWithin}.
+     * Only voters that have responded since that first check then count.
      *
      * @param heardWithin voters that responded within this period count as reachable
      * @return a human-readable reason why the action is unsafe, or empty if it is safe
@@ -68,8 +69,8 @@ public interface ClusterMembers {
      * Removes a member permanently; its id is never reused. Succeeds if the member is already removed. The leader
      * cannot be removed: transfer leadership first.
      *
-     * <p>The member's system records (see {@link #clearWithMember}) are cleaned up before the future completes or, if
-     * the leader fails first, by the next leader.
+     * <p>The cluster metadata about the member (see {@link #clearWithMember}) is deleted before the future completes.
+     * If the leader fails first, the next leader deletes it.
      */
     CompletableFuture<Void> remove(long memberId);
 }

@@ -36,14 +36,16 @@ import org.jspecify.annotations.Nullable;
  * @param logTailEntries the number of applied entries that the Raft log retains for slightly lagging followers
  * @param snapshotEntries the number of entries after which the Raft log is compacted
  * @param watchProgressInterval how often an idle watch that requested progress notifications receives one. A watch may
- *     go without a message for twice this time, and a client that resumes it then needs the history since. So keep it
- *     below half of the history that compaction retains, which is five minutes for a Kubernetes API server
+ *     go without a message for twice this interval, and resuming it needs the history since its last message. So keep
+ *     the interval below half of the time for which compaction retains history. A Kubernetes API server retains five
+ *     minutes
  * @param peerAdvertise the address at which other members reach this one. Setting it on a member without {@code peers}
  *     opens the peer port, so that others can join. If null, the address stored in the directory is used
  * @param invitation the ids with which this member joins an existing cluster, or null. Used only on the first start,
  *     and without {@code peers}
  * @param peerSecurity mutual TLS between members, or null for plaintext
- * @param roleTargets the target numbers of voters and standbys for automatic role management, or null to disable it
+ * @param roleTargets the target numbers of voters and standbys (non-voting members that can replace a voter) for
+ *     automatic role management, or null to disable it
  * @param sqlQuotaBytes the limit on the total size of all SQL database files, or 0 for no limit
  */
 public record DatastoreConfig(

@@ -22,8 +22,8 @@ public final class DatastoreCounts {
     }
 
     /**
-     * Returns the number of puts applied on this member, including those in transactions and those sent to other
-     * members.
+     * Returns the number of puts applied on this member, including those in transactions and those that clients sent
+     * through other members.
      */
     public long puts() {
         return node.operations().puts();

@@ -100,8 +100,8 @@ public final class Logins {
     }
 
     /**
-     * Returns the token's user, or null if this member does not know the token (yet) or the user has changed since the
-     * login.
+     * Returns the token's user. Returns null if this member does not know the token (yet), or if the login is no longer
+     * valid, for example after a password change.
      */
     private @Nullable Caller known(String token) {
         Caller.User user = tokens.use(token);
@@ -109,8 +109,9 @@ public final class Logins {
     }
 
     /**
-     * Completes when this member has applied the changes to users and roles up to auth revision {@code revision}. If
-     * the cluster has not reached that revision, completes after this member has applied all acknowledged changes.
+     * Completes when this member has applied the changes to users and roles up to {@code revision}, an auth revision
+     * (etcd's counter of such changes). If the cluster has not reached that revision, completes after this member has
+     * applied all acknowledged changes.
      */
     public CompletableFuture<Void> reach(long revision) {
         return auth.get().revision() >= revision

@@ -79,9 +79,9 @@ public final class MemberOrders {
     }
 
     /**
-     * Returns the members that were added but have not joined the Raft group yet. The stored list {@code known} may
-     * still contain members that have joined, because the leader updates it with a delay; those are skipped, even if
-     * they were removed since.
+     * Returns the members that were added but have not joined the Raft group yet. The leader updates the stored list
+     * {@code known} with a delay, so this method filters out members that have already joined, including those that
+     * joined and were then removed.
      */
     private Stream<ExpectedMember> notYetJoined(ExpectedMembers.Known known) {
         Set<Long> joined = Stream.concat(replication.members().stream(), replication.formerMembers().stream())
@@ -224,9 +224,9 @@ public final class MemberOrders {
     /**
      * Determines the final outcome of a membership change from the leader's last response or error.
      *
-     * <p>If an earlier attempt may have started the change ({@code begun}), two more cases count as success: the leader
-     * reports that the change is already made, or this member stops because the change removed it. Any other error then
-     * means an unknown outcome.
+     * <p>If {@code begun} is true, an earlier attempt may already have started the change. The change then also counts
+     * as successful if the leader reports that it is already made, or if this member has stopped because the change
+     * removed it. Any other error then means an unknown outcome.
      */
     private CompletableFuture<MemberOutcome> outcome(
             MembershipRequest request, boolean begun, @Nullable MemberOutcome outcome, @Nullable Throwable failure) {

@@ -52,7 +52,8 @@ public final class QuorumLoss {
     /**
      * Makes the member in {@code directory} the only voter of a new cluster, and treats all entries in its log as
      * committed. From then on, open it without initial members. Members of the old cluster are rejected; they must join
-     * with an empty directory and a new id. The old identity file is kept next to the new one.
+     * with an empty directory and a new id. The directory gets a new identity file, which records the cluster that it
+     * belongs to; the old file is kept next to the new one.
      *
      * <p>Crash-safe: the directory is unchanged until the new identity file is in place. After that it belongs to the
      * new cluster, and the next call with the same id, or the next start, finishes any interrupted work.

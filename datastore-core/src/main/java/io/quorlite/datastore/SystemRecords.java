@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe; no method blocks.
  */
 public interface SystemRecords extends ClusterRecords {
-    /** Returns the named record as applied on this member, or empty if it does not exist. */
+    /** Returns the record with this name from this member's local state, or empty if it does not exist. */
     @Override
     Optional<SystemRecord> get(String name);
 

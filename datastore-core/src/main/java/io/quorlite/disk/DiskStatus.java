@@ -20,8 +20,8 @@ public record DiskStatus(Room room, long freeBytes, long totalBytes) {
          */
         FULL,
         /**
-         * The disk is full, and the space of the member's reserve file is used up too. All writes are rejected; reads
-         * are served.
+         * The disk is full, even though the member has released its reserve file (disk space set aside for this case).
+         * All writes are rejected; reads are served.
          */
         NONE
     }

@@ -22,9 +22,9 @@ final class AuthOverhead {
     }
 
     /**
-     * Runs the operation for {@code seconds} without authentication and then with it. The result's value is the
-     * throughput with authentication in percent of that without. Its latencies are those with authentication, and its
-     * items count all operations.
+     * Runs the operation for {@code seconds} without authentication, and then again with authentication. The result's
+     * value is the second run's throughput as a percentage of the first run's. Its latencies come from the second run,
+     * and its item count is the number of operations in both runs.
      */
     LoadResult run(double seconds) throws InterruptedException {
         LoadResult before = run(target, seconds);

@@ -17,7 +17,7 @@ public final class Row {
     /**
      * Creates a row of the results table without samples.
      *
-     * @param name the label; it also says what the CPU time is divided by, if that is not operations
+     * @param name the label. The row shows CPU time per operation, unless the label names another unit
      */
     Row(String name, Unit unit) {
         this.name = name;

@@ -14,7 +14,10 @@ public enum Unit {
     PERCENT_MORE("% more", false),
     /** The throughput lost, in percent, while another activity such as a compaction runs. */
     PERCENT_LOST("% lost", false),
-    /** The throughput with many keys or with authentication, as a percentage of the baseline. */
+    /**
+     * The throughput that remains with many keys or with authentication, as a percentage of the throughput with few
+     * keys or without authentication.
+     */
     PERCENT_LEFT("% left", true);
 
     private final String symbol;

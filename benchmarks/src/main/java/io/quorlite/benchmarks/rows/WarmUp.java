@@ -7,8 +7,8 @@ import io.quorlite.benchmarks.servers.ServerGroup;
 import java.util.Locale;
 
 /**
- * Warms up servers with puts until the CPU time per put stops falling, for at least half of the time limit and at most
- * all of it. Always continues until every key has been written.
+ * Warms up servers with puts until the CPU time per put stops falling. The warm-up lasts between half of its time limit
+ * and the full limit. It exceeds the limit only if some keys have not been written yet.
  */
 final class WarmUp {
     /** The number of concurrent puts during warm-up, chosen to give the server the most calls per second. */

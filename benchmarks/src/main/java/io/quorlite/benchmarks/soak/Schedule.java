@@ -44,7 +44,10 @@ record Schedule(double seconds) {
         return Math.min(HOUR, seconds);
     }
 
-    /** Returns the compaction interval, which for a full hour is five minutes, as in kube-apiserver. */
+    /**
+     * Returns the interval between compactions, in seconds. In a run of an hour or more it is five minutes, as in
+     * kube-apiserver; a shorter run scales it down.
+     */
     long compactionSeconds() {
         return Math.max(10, Math.round(unit() / COMPACTIONS));
     }

@@ -92,7 +92,10 @@ final class SlowUpdate {
         }
     }
 
-    /** Calibrates the number of recursion steps for which the UPDATE takes the configured time on this machine. */
+    /**
+     * Returns how many steps the UPDATE's recursive subquery needs for the statement to take the configured time on
+     * this machine. Extrapolates from one trial run.
+     */
     private long steps(SqliteBaseline file) throws Exception {
         long start = System.nanoTime();
         update(file, STEPS_TRIED);
@@ -150,7 +153,8 @@ final class SlowUpdate {
     }
 
     /**
-     * Sends puts while {@code work} runs, and returns their p99 increase over the baseline {@code calm}, in percent.
+     * Sends puts while {@code work} runs, and returns by how many percent their p99 latency exceeds that of
+     * {@code baseline}.
      */
     private static Repetition measureDuring(OpenLoop puts, Histogram baseline, Task work) throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();

@@ -8,13 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the system records that belong in a backup (only users, roles and the authentication state) and restores
- * them. Stateless.
+ * Selects the system records (cluster metadata) that belong in a backup, and restores them. These are only the users,
+ * the roles and the authentication setting. Stateless.
  */
 public final class AuthBackup {
     private AuthBackup() {}
 
-    /** Returns the subset of a store's system records that goes into a backup. */
+    /**
+     * Returns the system records (cluster metadata) that go into a backup: the users, the roles and the authentication
+     * setting.
+     */
     public static List<SystemRecord> of(List<SystemRecord> records) {
         return records.stream()
                 .filter(record -> AuthState.isOneOf(record.name()))
@@ -22,9 +25,9 @@ public final class AuthBackup {
     }
 
     /**
-     * Returns an extra system record, "authentication disabled", to add to a backup whose {@code records} have no
-     * authentication setting. Without that record, a restore would keep the target's setting. Returns an empty list if
-     * {@code records} already has a setting.
+     * Returns a system record (cluster metadata entry) that says "authentication disabled", to be added to a backup
+     * whose {@code records} have no authentication setting. Without that record, the cluster that the backup is
+     * restored into would keep its own setting. Returns an empty list if {@code records} already has a setting.
      */
     public static List<SystemRecord> missingState(List<SystemRecord> records) {
         return state(records) != null
@@ -33,12 +36,12 @@ public final class AuthBackup {
     }
 
     /**
-     * Returns the system records that a store has after a restore: its own records, with the users, roles and
-     * authentication state of the backup.
+     * Returns the system records (cluster metadata) that a store has after a restore. The users, roles and
+     * authentication setting come from the backup; the store keeps its other records.
      *
-     * <p>Existing logins become invalid, and an {@link AuthChange} that was planned before the restore fails its
-     * condition. If the backup has no authentication state, because it predates that feature, the store keeps its users
-     * and roles, so that a restore never disables authentication by accident.
+     * <p>Existing logins become invalid, and an {@link AuthChange} that was prepared before the restore fails its
+     * version check. A backup that predates authentication has no such setting. The store then keeps its own users and
+     * roles, so that a restore never disables authentication by accident.
      *
      * @param former all system records of the store before the restore
      * @param backup the system records in the backup

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A role as stored in its system record.
+ * A role as stored in the cluster metadata.
  *
  * @param created the auth revision at which the role was created
  * @param permissions sorted by key

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as stored in its system record.
+ * A user as stored in the cluster metadata.
  *
  * @param changed the auth revision at which the user was created or the password was last set
  * @param password the password hash, in a format that is opaque here; null for a user that authenticates only with a

@@ -140,7 +140,7 @@ public final class BackupFiles {
         return verify(file, Throttle.none());
     }
 
-    /** Verifies the checksum and every record of a backup, throttled by {@code pace}. */
+    /** Verifies the checksum and every record of a backup, throttled by {@code throttle}. */
     public static Verified verify(Path file, Throttle throttle) throws IOException {
         String hash = ChecksumTrailer.check(file, throttle);
         Backup backup = readMetadata(file);
@@ -161,10 +161,10 @@ public final class BackupFiles {
     }
 
     /**
-     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot, which members check
-     * before an online restore. Takes time in proportion to the number of keys.
+     * Reads the cluster ID, revision, sizes and schema version of a backup or an etcd snapshot. Members check these
+     * values before an online restore. Takes time in proportion to the number of keys.
      *
-     * @throws DamagedBackupException if the file is neither, or is truncated
+     * @throws DamagedBackupException if the file is neither a backup nor an etcd snapshot, or is truncated
      */
     public static BackupFacts facts(Path file) throws IOException {
         if (EtcdSnapshot.isEtcdSnapshot(file)) {
@@ -236,9 +236,10 @@ public final class BackupFiles {
     }
 
     /**
-     * Returns a first revision for a restored cluster that no client has seen: the backup's revision plus a multiple of
-     * {@link #REVISIONS_SKIPPED} that puts it far above {@code seen}. {@link RestoreRevision} uses it if the revision
-     * derived from the wall clock is not above {@code seen}.
+     * Returns a restored cluster's first revision, chosen so that no client has seen it. It is the backup's revision
+     * plus a multiple of {@link #REVISIONS_SKIPPED}, far above {@code newestSeenRevision}. {@link RestoreRevision}
+     * falls back on this method if the revision that it derives from the wall clock is not above
+     * {@code newestSeenRevision}.
      *
      * @param revision the backup's revision
      * @param newestSeenRevision the newest revision that clients are known to have seen

@@ -18,8 +18,8 @@ final class BackupMetadata {
     private static final String FORMAT = "quorlite-backup 1";
 
     /**
-     * The format identifier of a backup with SQL databases. It differs so that an older version rejects the backup and
-     * does not silently drop them.
+     * The format identifier of a backup with SQL databases. It differs from {@code FORMAT}, so that an older version
+     * rejects the backup instead of silently dropping the databases.
      */
     private static final String FORMAT_WITH_DATABASES = "quorlite-backup 2";
 

@@ -66,7 +66,7 @@ public final class EtcdSnapshot {
         write(data, file, Throttle.none());
     }
 
-    /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code pace}. */
+    /** Writes an etcd snapshot like {@link #write(Path, Path)}, throttled by {@code throttle}. */
     public static void write(Path data, Path file, Throttle throttle) throws IOException {
         make(file, unfinished -> {
             try (StoreFileReader store = StoreFileReader.open(DataDirectory.checkedAbsolutePath(data));
@@ -91,16 +91,16 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Returns the revision, size and schema version that a backup converted from the verified etcd snapshot would have.
-     * Members check them before an online restore.
+     * Returns the revision, size and schema version of a verified etcd snapshot, as if it had been converted to a
+     * backup. Members check these values before an online restore.
      */
     public static BackupFacts facts(Verified verified) {
         return new BackupFacts(0, verified.revision(), verified.bytes(), StoreFile.SCHEMA);
     }
 
     /**
-     * Reads an etcd snapshot's revision and size, and estimates the heap for its key index. Members check these before
-     * an online restore. The estimate counts a key twice if it was deleted and created again.
+     * Reads an etcd snapshot's revision and size, and estimates the heap that its key index needs. Members check these
+     * values before an online restore. The estimate counts a key twice if the key was deleted and created again.
      */
     static BackupFacts facts(Path snapshot) throws IOException {
         long[] indexBytes = {0};

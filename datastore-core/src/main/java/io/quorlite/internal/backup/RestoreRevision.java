@@ -5,30 +5,32 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Chooses the revision at which a restored cluster continues. It must exceed every revision that clients have seen, including those of an
- * earlier restore of which this host knows nothing. The revision therefore follows the wall clock, which advances faster than a cluster
- * writes on average. Does no I/O.
+ * Chooses the revision at which a restored cluster continues. That revision must exceed every revision that clients
+ * have seen, even if they saw it after an earlier restore that this host knows nothing of. It is therefore derived from
+ * the wall clock, at a rate above a cluster's average write rate. Does no I/O.
  *
- * @param bump the number of revisions to add to the backup's revision instead; 0 for none
+ * @param bump if not 0, the clock is not used, and this number is added to the backup's revision
  */
 public record RestoreRevision(Instant now, long bump) {
     /**
-     * The rate at which the clock-derived revision advances. A second restore starts above the first restored cluster
-     * if that cluster averaged fewer writes per second.
+     * The number of revisions that one second of wall-clock time counts for when a restored cluster's first revision is
+     * chosen. If a restored cluster averages fewer writes per second than this, a later restore starts above all of its
+     * revisions.
      */
     static final long REVISIONS_PER_SECOND = 5_000;
 
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     /**
-     * The highest restore revision that is derived from the wall clock, reached in 2045. A clock that gives a higher
-     * one is ignored, so that a wrong clock cannot exhaust the revision range.
+     * The upper limit of a restored cluster's first revision, if that revision is derived from the wall clock. A
+     * correct clock reaches the limit in 2045. Above the limit the clock is ignored, so that a wrong clock cannot
+     * exhaust the revision range.
      */
     private static final long CLOCK_REVISION_MAX = 3_000_000_000_000L;
 
     /**
-     * The minimum distance between a running cluster's revision and its first revision after a restore. Members require
-     * 2^20; the rest allows for writes that arrive before the restore is applied.
+     * The minimum amount by which an online restore raises the cluster's revision. Members require a gap of 2^20 when
+     * they apply the restore; the extra 2^20 allows for writes that arrive before then.
      */
     private static final long RUNNING_MARGIN = 1 << 21;
 
@@ -61,9 +63,10 @@ public record RestoreRevision(Instant now, long bump) {
     }
 
     /**
-     * Derives a restored cluster's first revision from the wall clock. The result is the higher of two values: the
-     * revisions for the time since {@code EPOCH}, and the backup's revision plus {@code REVISIONS_SKIPPED} plus the
-     * revisions for the backup's age. The second is higher if the backup comes from a cluster that was itself restored.
+     * Derives a restored cluster's first revision from the wall clock, counting {@code REVISIONS_PER_SECOND} revisions
+     * for each second. The result is the higher of two values. The first is the time since {@code EPOCH}, in revisions.
+     * The second is the sum of the backup's revision, {@code REVISIONS_SKIPPED} and the backup's age in revisions. The
+     * second value is higher if the backup comes from a cluster that was itself restored.
      */
     private long byClock(long backupRevision, Instant created) {
         long skipped = backupRevision + BackupFiles.REVISIONS_SKIPPED;

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The SQL databases of a member's snapshot, one file each, while they are being added to a backup. */
+/**
+ * The SQL database files that belong to a member's snapshot, one file per database. Used while the databases are being
+ * added to a backup.
+ */
 final class SnapshotSqlFiles implements Closeable {
     private final SortedMap<Long, String> names;
     private final SortedMap<Long, Path> files = new TreeMap<>();
@@ -66,7 +69,8 @@ final class SnapshotSqlFiles implements Closeable {
     /**
      * Returns the SQL databases that the key-value snapshot {@code copy} lists, using their files in {@code directory}.
      * The files are not deleted, so an interrupted backup can be retried. If the directory does not exist, the backup
-     * gets no SQL databases. A database that had commits but has no file is left out.
+     * gets no SQL databases. A database is left out of the backup if its file is missing although it has committed
+     * transactions.
      */
     static SnapshotSqlFiles in(Path directory, Path copy) throws IOException {
         SnapshotSqlFiles databases = new SnapshotSqlFiles(copy, false);
@@ -117,8 +121,9 @@ final class SnapshotSqlFiles implements Closeable {
     }
 
     /**
-     * Detaches each SQL database from its cluster's Raft log. Returns, by database ID, how many commit groups
-     * (transactions that share one log entry) each database has applied.
+     * Resets the applied log index and term in each SQL database file, so that the file can be restored under another
+     * Raft log. Returns, by database ID, how many commit groups (transactions that share one log entry) each database
+     * has applied.
      */
     SortedMap<Long, Long> detach() throws IOException {
         TreeMap<Long, Long> commitGroupCounts = new TreeMap<>();

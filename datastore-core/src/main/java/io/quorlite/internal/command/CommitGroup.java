@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param database the id of the database
  * @param sequence the previous commit group's sequence number plus one
- * @param baseHash the running hash of all statement results before this group
- * @param resultHash the running hash including this group's results
- * @param singleTransaction whether the group is a single transaction whose commit can fail, because constraints are checked at
- *     commit
+ * @param baseHash the cumulative hash of all statement results before this group
+ * @param resultHash the cumulative hash including this group's results
+ * @param singleTransaction whether the group is a single transaction whose commit can fail, because constraints are
+ *     checked at commit
  * @param foreignKeysOff whether foreign key checks and actions are disabled for the group
  * @param timeMillis the leader's clock when the group began
  */
@@ -44,8 +44,8 @@ public record CommitGroup(
     }
 
     /**
-     * Returns whether {@code other} is this commit group, for example as read back from the log. The transactions'
-     * random seeds distinguish groups that are otherwise equal.
+     * Returns whether {@code other} is the same commit group (SQL transactions that share one log entry), for example a
+     * copy read back from the log. The transactions' random seeds distinguish groups that are otherwise equal.
      */
     public boolean isSame(CommitGroup other) {
         return sequence == other.sequence

@@ -87,8 +87,8 @@ final class SystemTxnCodec {
     }
 
     /**
-     * Reads the name of a system record. Non-ASCII bytes decode to replacement characters, which {@link SystemTxn}
-     * later rejects as an invalid name.
+     * Reads the name of a system record (cluster metadata entry). Non-ASCII bytes decode to replacement characters, so
+     * {@link SystemTxn} later rejects the name as invalid.
      */
     private static String readName(ByteReader in) {
         return new String(in.bytes().unsafeArray(), StandardCharsets.US_ASCII);

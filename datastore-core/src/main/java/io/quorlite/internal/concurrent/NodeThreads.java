@@ -39,7 +39,10 @@ public final class NodeThreads implements AutoCloseable {
      */
     private static final int SQL_THREADS_MAX = 64;
 
-    /** The limit on queued SQL tasks: more than two for each possible database. */
+    /**
+     * The limit on queued background tasks of SQL databases. It allows more than two tasks per database, even with the
+     * maximum number of databases.
+     */
     private static final int WAITING_SQL_MAX = 10_000;
 
     private static final long CLOSE_SECONDS_MAX = 10;

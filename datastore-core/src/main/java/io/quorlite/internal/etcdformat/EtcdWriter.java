@@ -63,8 +63,8 @@ public final class EtcdWriter {
 
     /**
      * Writes etcd's bucket {@code meta}: the applied index, term and compact revision. A compaction is always recorded
-     * as finished, because some etcd versions do not expect an unfinished one above the revision of the last key
-     * change. The next compaction removes any superseded versions that remain.
+     * as finished, because some etcd versions do not expect an unfinished compaction whose revision is higher than that
+     * of the last key change. The next compaction removes any superseded key versions that remain.
      */
     private static void meta(StorePosition position, BoltWriter database) throws IOException {
         put(database, "consistent_index", number(Math.max(1, position.appliedIndex())));

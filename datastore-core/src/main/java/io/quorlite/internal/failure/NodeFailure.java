@@ -76,7 +76,7 @@ public final class NodeFailure implements Consumer<Throwable> {
         }
     }
 
-    /** Stops the member because of {@code happened}, without attempting a repair. */
+    /** Stops the member because of {@code error}, without attempting a repair. */
     public void stop(Throwable error) {
         Throwable failure = FullDisk.explain(directory, error);
         List<Stop> due;

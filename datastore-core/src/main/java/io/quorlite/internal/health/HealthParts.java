@@ -106,7 +106,7 @@ public record HealthParts(
         return reason == null ? null : new DatastoreException(Kind.NO_SPACE, reason);
     }
 
-    /** Returns the view of free disk space that SQL databases use when they apply log entries. */
+    /** Returns the object through which SQL databases check the free disk space when they apply log entries. */
     public ApplySpace applySpace() {
         return new ApplySpace() {
             @Override

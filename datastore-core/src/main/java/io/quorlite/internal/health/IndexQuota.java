@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rejects writes that would grow the in-memory key index beyond its share of the heap. Every member applies every
- * write, so the limit is derived from the smallest heap among this member and the members that report their index as
- * nearly full. Thread-safe.
+ * write, so another member's smaller heap must limit this member too. Members report their heap size when their index
+ * is nearly full, and the limit is derived from the smallest of those heaps and this member's own. Thread-safe.
  */
 public final class IndexQuota {
     public static final long TICK_MILLIS = 1_000;
@@ -49,9 +49,10 @@ public final class IndexQuota {
     }
 
     /**
-     * Recomputes the key index's limit from the smaller of this member's heap and {@code otherHeapBytes}.
+     * Recomputes the key index's size limit from the smaller of this member's heap and {@code otherHeapBytes}.
      *
-     * @param otherHeapBytes the smallest heap among the members whose index is nearly full, or empty if there is none
+     * @param otherHeapBytes the smallest heap among the members that report their key index as nearly full, or empty if
+     *     no member does
      */
     void limitTo(OptionalLong otherHeapBytes) {
         smallestHeap = new HeapLimits(Math.min(heap.heapBytes(), otherHeapBytes.orElse(Long.MAX_VALUE)));
@@ -67,8 +68,9 @@ public final class IndexQuota {
      * write fits.
      *
      * @param fullyCompacted whether the store is compacted up to its newest revision. If so, a write may exceed the
-     *     limit, up to {@link HeapLimits#loadableIndexBytes}: keys deleted in the newest revision leave the index only
-     *     with a later compaction, which first needs another write
+     *     limit, up to {@link HeapLimits#loadableIndexBytes}. Otherwise the store could stay full forever: keys deleted
+     *     in the newest revision leave the index only when a later revision is compacted, and creating that revision
+     *     takes a write
      */
     public @Nullable DatastoreException errorFor(long growth, boolean fullyCompacted) {
         if (growth == 0) {

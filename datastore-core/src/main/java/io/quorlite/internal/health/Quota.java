@@ -3,8 +3,9 @@ package io.quorlite.internal.health;
 /** A size limit at which a member rejects writes that add data. It can be changed at run time. Thread-safe. */
 public final class Quota {
     /**
-     * Caps the size remembered for a rejected write at the quota divided by this number. The quota alarm stays active
-     * until that size would fit, so without the cap one huge write could keep it active forever.
+     * The divisor of the quota that gives the cap on {@code rejectedGrowth}, the remembered size of a rejected write.
+     * The quota alarm stays active until a write of that size would fit, so without the cap one huge write could keep
+     * the alarm active forever.
      */
     private static final int REJECTED_GROWTH_DIVISOR = 10;
 

@@ -42,8 +42,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
 
     /**
      * Returns whether the members' hashes confirm the leader's data, allowing for corrupt members. A member that
-     * started with a corrupt database reports only one hash, which the leader may be unable to compare. The leader's
-     * data is therefore also confirmed if every voter either agrees with the leader or is corrupt.
+     * started with a corrupt database reports a hash for only one log index, for which the leader may have no hash. A
+     * majority may then never be seen to agree. The leader's data is therefore also confirmed if every voter either
+     * agrees with the leader or is corrupt.
      *
      * @param corrupt the members that have reported their own database as corrupt
      */
@@ -62,7 +63,8 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
 
     /**
      * Returns the members that are proven to have diverged, each with the first log index at which that is known. The
-     * proof is that a majority of voters, counted by {@link #witnesses}, agree on another hash at that index.
+     * proof is that a majority of voters agree on another hash at that index. Only voters whose data was verified
+     * earlier count; see {@link #witnesses}.
      */
     public SortedMap<Long, Long> diverged() {
         SortedMap<Long, Long> diverged = new TreeMap<>();
@@ -76,9 +78,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
     }
 
     /**
-     * Counts the voters whose hashes are evidence against {@code member} and agree with {@code data} at least up to the
-     * log index {@code place}. A voter counts only if it once had the same stored content as all voters and
-     * {@code member}, and has applied every later entry itself.
+     * Counts the witnesses against {@code member} that agree with the hashes {@code data} at least up to the log index
+     * {@code index}. A witness is a voter that once had the same stored content as all voters and {@code member}, and
+     * has since applied every log entry itself instead of installing a snapshot.
      */
     private long witnesses(long member, @Nullable Hashes data, long index) {
         return voters.stream()
@@ -90,9 +92,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
     }
 
     /**
-     * Returns the members that differ from another member without proof of which one is wrong, each with the first log
-     * index at which the difference is known. Of two such members it lists the one that fewer voters agree with; in a
-     * tie it lists each that is not the leader. The result is a hint for operators, not a proof.
+     * Returns the members that are suspected, but not proven, to have diverged, each with the first log index at which
+     * a difference is known. If two members differ, the suspect is the one that fewer voters agree with. In a tie both
+     * are suspects, except that the leader never is. The result is only a hint for operators.
      */
     public SortedMap<Long, Long> undecided() {
         SortedMap<Long, Hashes> undecided = new TreeMap<>(reported);
@@ -114,9 +116,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
     }
 
     /**
-     * Returns whether a divergence that was seen at the log index {@code place} is resolved. That requires that every
-     * member that still differs is proven wrong, and that at or after that index the leader agrees with all voters or
-     * with a majority as counted by {@link #witnesses}.
+     * Returns whether a divergence that was seen at the log index {@code index} is resolved. Two conditions must hold.
+     * First, every member that still differs is proven wrong. Second, at or after that index, the leader agrees either
+     * with all voters or with a majority whose data was verified earlier (see {@link #witnesses}).
      */
     public boolean isSettledBeyond(long index) {
         return undecided().isEmpty()
@@ -125,9 +127,9 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
     }
 
     /**
-     * Returns the largest set of members whose hashes of their stored content match at one log index. The set must
-     * include all voters; the result is empty if there is no such index. Older indexes are considered too, because a
-     * learner that lags or has since diverged may match there.
+     * Returns the largest set of members that had equal hashes of their stored content at one log index. The set must
+     * include all voters; the result is empty if they match at no index. Older indexes are considered too, because they
+     * may add a learner that lags or has since diverged.
      */
     public Set<Long> membersWithEqualContent() {
         Set<Long> most = Set.of();
@@ -147,15 +149,16 @@ public record HashComparison(long leader, SortedMap<Long, Hashes> reported, Set<
     }
 
     /**
-     * Returns whether a majority of the voters agrees with {@code member} at least up to the log index {@code place}.
+     * Returns whether the hashes of a majority of the voters agree with those of {@code member}, at least up to the log
+     * index {@code index}.
      */
     public boolean isMajorityWith(long member, long index) {
         return isMajority(agreeingVoters(member, index));
     }
 
     /**
-     * Counts the voters that agree with {@code member} at least up to the log index {@code place}, including the member
-     * itself.
+     * Counts the voters whose hashes agree with those of {@code member} at least up to the log index {@code index}. The
+     * count includes the member itself if it is a voter.
      */
     public long agreeingVoters(long member, long index) {
         Hashes own = reported.get(member);

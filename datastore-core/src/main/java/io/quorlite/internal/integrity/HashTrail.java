@@ -26,8 +26,8 @@ public final class HashTrail {
     private static final int INDEXES_PER_LEVEL = 32;
 
     /**
-     * The number of sampling levels. Each level samples log indexes {@link #INDEXES_PER_LEVEL} times as far apart as
-     * the previous level; the last level reaches back 33 million entries.
+     * The number of levels at which hashes are sampled. Level 0 samples every log index, and each further level samples
+     * {@link #INDEXES_PER_LEVEL} times more sparsely. The last level reaches back 33 million entries.
      */
     private static final int LEVELS = 5;
 
@@ -39,9 +39,9 @@ public final class HashTrail {
     private long generation;
 
     /**
-     * Records the hashes after the entry at {@code index} was applied.
+     * Records this member's hashes after the log entry at {@code index} was applied.
      *
-     * @param hash the running hash of all applied entries
+     * @param hash the cumulative hash of all entries applied so far
      * @param content the hash of the stored content, or {@link #NO_CONTENT}
      */
     public synchronized void add(long index, long hash, long content) {
@@ -81,10 +81,12 @@ public final class HashTrail {
     }
 
     /**
-     * Records that a comparison found equal stored content on {@code members}, which include this member. A superset
-     * that was recorded earlier is kept, because it is still evidence against a member that has diverged since.
+     * Records that a hash comparison found equal stored content on {@code members}, which include this member. If an
+     * earlier comparison matched a superset of these members, that superset is kept: it is needed to prove the
+     * divergence of a member that matched then and differs now.
      *
-     * @param inGeneration the {@link #generation} when the comparison started; the call is ignored if it has changed
+     * @param inGeneration the value of {@link #generation} when the comparison started; the call is ignored if the
+     *     database has since been replaced or reopened
      */
     public synchronized void compared(long inGeneration, Set<Long> members) {
         if (inGeneration == generation && !comparedWith.containsAll(members)) {
@@ -96,7 +98,8 @@ public final class HashTrail {
      * Marks this member's data as diverged from the majority. Its hashes are no longer reported, so that no member is
      * compared with it.
      *
-     * @param inGeneration the {@link #generation} when the comparison started
+     * @param inGeneration the value of {@link #generation}, which counts how often the database was replaced or
+     *     reopened, when the hash comparison started
      * @return false if the data was already marked, or the database has since been replaced or reopened
      */
     public synchronized boolean markDiverged(long inGeneration) {

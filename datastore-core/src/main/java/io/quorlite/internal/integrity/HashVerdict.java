@@ -6,8 +6,8 @@ package io.quorlite.internal.integrity;
  */
 public enum HashVerdict {
     /**
-     * The hash comparison is inconclusive: no majority is known to agree with the leader, but no unexplained difference
-     * between members was found either.
+     * The hash comparison is inconclusive. No majority is known to agree with the leader, but there is also no evidence
+     * against the leader: any member that differs is proven to be the wrong one.
      */
     UNKNOWN,
 

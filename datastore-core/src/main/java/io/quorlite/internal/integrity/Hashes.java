@@ -11,10 +11,10 @@ import java.util.TreeSet;
 /**
  * The hashes that a member reports about its data, so that the leader can detect divergence.
  *
- * @param byIndex for a sample of log indexes, the running hash of all changes applied up to that index
+ * @param byIndex for a sample of log indexes, the cumulative hash of all changes applied up to that index
  * @param contents the hash of all stored data, at those sampled indexes where members can compare it
- * @param comparedWith the members, including this one, that once had equal stored data, provided that this member has
- *     applied every entry itself since then; otherwise empty
+ * @param comparedWith the members, including this one, whose stored data was equal in an earlier comparison. Empty if
+ *     this member's database has been replaced or reopened since
  */
 public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> contents, Set<Long> comparedWith) {
     private static final int BYTES = 3 * Long.BYTES;
@@ -51,8 +51,8 @@ public record Hashes(NavigableMap<Long, Long> byIndex, NavigableMap<Long, Long> 
     }
 
     /**
-     * Returns whether this member and the member that reported {@code other} had, at the log index {@code place}, equal
-     * hashes of both their applied changes and their stored data.
+     * Returns whether this member and the member that reported {@code other} agree at the log index {@code index}, both
+     * in the hash of their applied changes and in the hash of their stored data.
      */
     boolean hasEqualContentAt(long index, Hashes other) {
         Long hash = byIndex.get(index);

@@ -9,18 +9,20 @@ import java.util.Collection;
 public final class ResultVote {
     private ResultVote() {}
 
-    /** The decision for a member whose results differ from the leader's. */
+    /**
+     * The decision whose data is kept if this member and the leader got different results for the same SQL statements.
+     */
     public enum Verdict {
         /** The vote is undecided, because too few voters have reported the hash of their SQL results. */
         OPEN,
         /**
-         * The leader's SQL results count, because a majority agrees with them or no majority exists. This member must
-         * install the leader's snapshot.
+         * The leader's SQL results prevail over this member's, because a majority agrees with them or no majority
+         * exists. This member must install the leader's snapshot.
          */
         LEADERS,
         /**
-         * This member's SQL results count, because a majority of voters agrees with them. The member keeps its data and
-         * continues.
+         * This member's SQL results prevail over the leader's, because a majority of voters agrees with them. The
+         * member keeps its data and continues.
          */
         OWN
     }

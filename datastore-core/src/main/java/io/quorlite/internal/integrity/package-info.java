@@ -34,7 +34,7 @@
  * <ul>
  *   <li>A lagging member is compared at an index that both members know. Entries that it has not applied are not
  *       considered.
- *   <li>A report stays true of the data that the member had at the time. A verdict from a deposed leader or a late
+ *   <li>A hash report stays valid for the data that the member had then. A verdict from a deposed leader or a late
  *       response is therefore still correct for that data, and a member whose data has since been replaced ignores it.
  *   <li>A new leader judges no member until that member has reported its hashes.
  *   <li>A joining member is in no recorded set. It is not a witness, and there is no witness against it, until all

@@ -32,7 +32,12 @@ public enum Leak {
      */
     private static final double TIMES = 200;
 
-    /** Writes the agent's JAR to {@code folder} and returns the JVM option that loads it. */
+    /**
+     * Writes the JAR of the Java agent that leaks this resource to {@code folder}, and returns the JVM option that
+     * loads the agent.
+     *
+     * @param seconds the duration of the run
+     */
     String jvmOption(Path folder, double seconds) throws IOException {
         Path jar = folder.resolve("leak.jar");
         Manifest manifest = new Manifest();

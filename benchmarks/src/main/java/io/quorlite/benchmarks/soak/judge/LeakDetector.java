@@ -38,8 +38,9 @@ public final class LeakDetector {
     private static final double RESTART_SETTLE_SECONDS = 20;
 
     /**
-     * How much latency may grow relative to the machine's baseline latency ({@link Quantity#CONTROL}) from one third of
-     * the evaluated time to the next, as a fraction.
+     * The permitted growth of the ratio between request latency and the machine's baseline latency
+     * ({@link Quantity#CONTROL}), as a fraction of the initial ratio. The evaluated time is split into thirds, and the
+     * limit applies from one third to the next.
      */
     private static final double PROPORTION = 0.1;
 

@@ -6,11 +6,11 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The trend of a series, given by its level in each third of its time span. A leak grows from the first third to the
- * second and again to the last. A single step grows only once, and a series that levels off does not grow the second
- * time.
+ * The trend of a series, given by its level in each third of its time span. Thirds distinguish a leak from other
+ * growth: a leak grows from the first third to the second, and again to the last. A one-time jump shows in only one of
+ * these two comparisons, and a series that levels off does not grow in the second.
  *
- * @param noise the standard deviation of short windows' levels from the trend
+ * @param noise the standard deviation from the trend of the series' levels in short time windows
  * @param hours the time span evaluated
  */
 public record Trend(double first, double middle, double last, double noise, double hours) {
@@ -53,8 +53,8 @@ public record Trend(double first, double middle, double last, double noise, doub
     }
 
     /**
-     * Returns the trend of a sawtooth series, such as a file size between compactions: each third is represented by its
-     * low points. Empty if there are too few values.
+     * Returns the trend of a sawtooth series, such as a file size between compactions. The series' time span is split
+     * into thirds, and each third is represented by a low quantile of its values. Empty if there are too few values.
      */
     static Optional<Trend> ofFloors(Series series) {
         return series.size() < SAMPLES_MIN ? Optional.empty() : of(series.split(3, FLOOR), 0, series.hours());

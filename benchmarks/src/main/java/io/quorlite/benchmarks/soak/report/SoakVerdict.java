@@ -14,7 +14,7 @@ public record SoakVerdict(@Nullable String wrong, List<LeakFinding> findings) {
         return wrong == null && isEvaluated() && findings.stream().noneMatch(LeakFinding::rises);
     }
 
-    /** Returns whether the run was long enough to evaluate at least one quantity. */
+    /** Returns whether the run was long enough to check at least one measured quantity, such as memory, for leaks. */
     boolean isEvaluated() {
         return findings.stream().anyMatch(finding -> finding.rise().isPresent());
     }

@@ -6,7 +6,10 @@ import io.quorlite.benchmarks.soak.samples.Quantity;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats the numbers behind a verdict as a Markdown table: each node's final level and its change per hour. */
+/**
+ * Formats the leak check of a soak run as a Markdown table. For each node and measured quantity, it shows the final
+ * level and the change per hour.
+ */
 public final class VerdictTable {
     private VerdictTable() {}
 

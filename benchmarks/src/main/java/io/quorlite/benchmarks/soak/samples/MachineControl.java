@@ -34,7 +34,7 @@ final class MachineControl implements AutoCloseable {
     private final Recorder syncs = new Recorder(HIGHEST_MICROS, 2);
 
     /**
-     * Starts the measurement.
+     * Starts measuring the machine's baseline latency for disk syncs and thread handoffs.
      *
      * @param path a scratch file on the disk that the nodes use
      */

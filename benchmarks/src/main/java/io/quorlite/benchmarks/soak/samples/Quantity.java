@@ -35,7 +35,8 @@ public enum Quantity {
         LIFE,
         /**
          * Growth is checked over the node's longest period without a restart, excluding times around other nodes'
-         * restarts. The latency must also grow relative to the machine's baseline latency.
+         * restarts. The check fails only if the latency grows both in absolute terms and relative to the machine's
+         * baseline latency.
          */
         LATENCY,
         /** Growth is checked over the whole run, because files survive restarts. */
@@ -71,7 +72,8 @@ public enum Quantity {
     }
 
     /**
-     * Returns the permitted growth from one third of the evaluated time to the next: a fixed amount or a fraction of
+     * Returns how much the quantity may grow without counting as a leak. The evaluated time is split into thirds, and
+     * the limit applies from one third to the next. It is a fixed amount or a fraction of the quantity's value
      * {@code level}, whichever is larger.
      */
     public double allowance(double level) {

@@ -50,8 +50,9 @@ final class ApiServerCompactor {
     }
 
     /**
-     * Updates {@code compact_rev_key} if its version is unchanged, and otherwise reads it. Uses the first member that
-     * responds, as if each member had its own API server.
+     * Updates {@code compact_rev_key} if its version is still the one last seen, and otherwise reads the key. If a
+     * member does not respond, tries the next one. This models a cluster with one kube-apiserver per member, any of
+     * which may compact.
      */
     private TxnResponse updateCompactKey() {
         TxnRequest request = TxnRequest.newBuilder()

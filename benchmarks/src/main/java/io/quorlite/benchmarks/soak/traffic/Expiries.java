@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  */
 final class Expiries implements Consumer<WatchedChange> {
     /**
-     * How late a lease may expire before the soak test fails, in addition to twice its TTL. Each new leader restarts
-     * all TTLs, and a busy machine adds delay.
+     * The grace period for lease expiry: the soak test fails if a leased key outlives twice its TTL plus this many
+     * seconds. Expiry can be late because each new leader restarts all TTLs, and a busy machine adds delay.
      */
     private static final long LATE_SECONDS = 180;
 

@@ -68,7 +68,10 @@ final class Mix {
         return sent ? 1 : 0;
     }
 
-    /** Updates the least recently used object, or creates a new one while there are fewer than {@code size}. */
+    /**
+     * Updates the least recently used object of {@code pool}, or creates a new object if fewer than {@code size} have
+     * been created so far.
+     */
     private boolean put(MemberClient api, ObjectPool pool, int size, AtomicLong made, int bytes) {
         StoredObject object = made.get() < size ? absent(pool, made, bytes) : pool.take();
         if (object == null) {

@@ -34,8 +34,9 @@ final class ObjectPool {
     }
 
     /**
-     * Takes an object for exclusive use: one whose write of unknown outcome can no longer take effect, otherwise the
-     * least recently used one. Returns null if none is available.
+     * Takes an object for exclusive use, or returns null if none is available. Prefers an object that was withheld
+     * after a write with an unknown outcome, as soon as that write can no longer take effect. Otherwise takes the least
+     * recently used object.
      */
     synchronized @Nullable StoredObject take() {
         Resting rested = resting.peek();

@@ -29,8 +29,8 @@ final class ObjectRequests {
     }
 
     /**
-     * Creates or updates an object, and then releases it to the pool {@code population}. {@code object} must be new or
-     * have been taken from that pool.
+     * Creates or updates a simulated Kubernetes object in the store, and then releases the object to {@code pool}.
+     * {@code object} must be new or have been taken from that pool.
      */
     void put(MemberClient api, ObjectPool pool, StoredObject object) {
         long number = writes.incrementAndGet();

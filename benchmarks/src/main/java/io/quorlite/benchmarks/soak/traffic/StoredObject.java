@@ -23,7 +23,12 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
         return new StoredObject(key, bytes, revision, number, List.of());
     }
 
-    /** Returns the expected state after a write with an unknown outcome. */
+    /**
+     * Returns the object's expected state after a write with an unknown outcome: the store may hold either the previous
+     * value or the written one.
+     *
+     * @param number the write's sequence number
+     */
     StoredObject afterUnknownOutcome(long number) {
         return new StoredObject(key, bytes, modRevision, write, List.of(number));
     }
@@ -37,7 +42,8 @@ record StoredObject(String key, int bytes, long modRevision, long write, List<Lo
     }
 
     /**
-     * Returns the object's state as confirmed by {@code found}, or empty if {@code found} matches no possible state.
+     * Compares {@code found}, which was read from the store, with the object's last acknowledged write and its writes
+     * with unknown outcomes. Returns the state after the matching write, or empty if none matches.
      */
     Optional<StoredObject> confirmedBy(KeyValue found) {
         if (found.getModRevision() == modRevision) {

@@ -1,4 +1,4 @@
-/** Microbenchmarks of the internal classes of the same package. */
+/** Microbenchmarks of internal classes. They are declared in the same package as the classes that they measure. */
 @NullMarked
 package io.quorlite.internal.kvstore.index;
 

@@ -58,8 +58,8 @@ final class RestoreProposals {
      * Proposes the final step of a restore, which makes all members load the uploaded backup, and returns whether the
      * step was accepted.
      *
-     * @throws DatastoreException always of kind {@link Kind#OUTCOME_UNKNOWN}, because an earlier attempt may have been
-     *     applied
+     * @throws DatastoreException if the proposal fails. The kind is always {@link Kind#OUTCOME_UNKNOWN}, because an
+     *     earlier attempt may have been applied
      */
     boolean load(RestoreStep.Load load) {
         try {

@@ -110,8 +110,8 @@ public final class HashCheck {
 
     /**
      * Returns whether the leader's data matches the other members', judged from the hashes that this member collected
-     * as leader. The result is {@code DIFFERENT} as long as a CORRUPT alarm for differing hashes is raised, or if this
-     * member is known to have diverged.
+     * as leader. The result is always {@code DIFFERENT} in two cases: a CORRUPT alarm for differing hashes is active,
+     * or this member is known to have diverged.
      */
     public HashVerdict verdict() {
         return verdict(comparison());

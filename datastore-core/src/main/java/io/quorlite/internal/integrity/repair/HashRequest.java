@@ -23,12 +23,12 @@ public record HashRequest(long memberId, Hashes hashes) {
     private static final byte JUDGED = 2;
 
     /**
-     * The leader's response to a member's hashes.
+     * The leader's response to a member's report of its hashes.
      *
      * @param leaderVerdict whether the leader's own data matches the other members'
-     * @param outvoted whether the requester has definitely diverged
-     * @param matchingMembers the ids of the members whose entire data is identical, provided that they include all voters;
-     *     otherwise empty
+     * @param outvoted whether the reporting member has definitely diverged
+     * @param matchingMembers the ids of the members whose stored data was identical at one log index; empty unless all
+     *     voters are among them
      */
     record Response(HashVerdict leaderVerdict, boolean outvoted, Set<Long> matchingMembers) {
         static final Response NONE = new Response(HashVerdict.UNKNOWN, false, Set.of());

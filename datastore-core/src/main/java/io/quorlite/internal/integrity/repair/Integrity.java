@@ -91,8 +91,8 @@ public final class Integrity implements AutoCloseable {
 
     /**
      * Starts replacing this member's database after it was found to have diverged from the majority. First writes a
-     * marker file that records the divergence across restarts; a marker written later could wrongly flag the new
-     * database.
+     * marker file, so that the divergence is still known after a restart. If the marker were written after the
+     * replacement had started, it could wrongly flag the new database as diverged.
      */
     public void replaceDiverged() {
         if (state.outOfService() != null || !trail.isDiverged()) {

@@ -57,7 +57,7 @@ final class IntegrityCheck {
     /**
      * Starts an integrity check of the database, unless one is running or finished recently. Does not block.
      *
-     * @param reason the read's exception that prompted the check
+     * @param reason the exception of the failed read that prompted the check
      */
     void start(RuntimeException reason) {
         if (nanoClock.getAsLong() - nextNanos < 0 || !running.compareAndSet(false, true)) {

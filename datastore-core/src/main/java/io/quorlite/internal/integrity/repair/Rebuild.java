@@ -43,8 +43,8 @@ public final class Rebuild implements AutoCloseable {
     private static final long CORRUPT_SNAPSHOT_PAUSE_MILLIS = 30_000;
 
     /**
-     * The minimum delay before a member that has diverged again fetches another snapshot, as a multiple of the last
-     * snapshot transfer's duration. Otherwise a bug that causes divergence would keep the other members busy with
+     * The minimum delay between two snapshot transfers to a member that keeps diverging, as a multiple of the last
+     * transfer's duration. Without the delay, a bug that causes divergence would keep the other members busy with
      * transfers forever.
      */
     private static final long BACKOFF_FACTOR = 9;
@@ -98,7 +98,8 @@ public final class Rebuild implements AutoCloseable {
      * Creates the component that replaces a corrupt database.
      *
      * @param canFetchSnapshot whether other members exist that can send a snapshot
-     * @param leaderVerdict asks the leader whether its data, and this member's, matches the majority's
+     * @param leaderVerdict asks the leader whether the leader's data matches the majority's, and whether this member
+     *     has diverged
      * @param replaced runs after the database was replaced, before any entry is applied to it
      * @param fatal receives errors that must stop the member
      */
@@ -266,9 +267,9 @@ public final class Rebuild implements AutoCloseable {
     }
 
     /**
-     * Returns whether the leader's snapshot may replace this member's corrupt database. Normally the leader's data must
-     * match a majority of voters. With at most two voters, it suffices that no difference is known: this member's data
-     * can no longer be compared, so the leader has the only usable replica.
+     * Returns whether the leader's snapshot may replace this member's corrupt database. Normally the leader's hashes
+     * must match those of a majority of voters. With at most two voters, an inconclusive comparison is accepted too:
+     * this member's corrupt data cannot be compared, and the leader has the only usable replica.
      */
     static boolean isTrusted(HashVerdict leader, long voters) {
         return leader == HashVerdict.SOUND || (leader == HashVerdict.UNKNOWN && voters <= 2);

@@ -73,8 +73,11 @@ public final class ApplyBatch implements StoreState.Batch {
     }
 
     /**
-     * The results of one applied log entry: its term, those of its proposals for which a caller on this member is
-     * waiting, and their outcomes in the same order.
+     * The results of one applied log entry.
+     *
+     * @param term the entry's Raft term
+     * @param proposals the entry's proposals for which a caller on this member is waiting
+     * @param outcomes the outcomes of those proposals, in the same order
      */
     public record EntryResults(long term, List<Proposal> proposals, List<Outcome> outcomes) {}
 

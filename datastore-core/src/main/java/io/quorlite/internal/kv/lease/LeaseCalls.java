@@ -50,7 +50,7 @@ public final class LeaseCalls {
                         sendToLeader(new LeaseRequest(LeaseRequest.Kind.RENEW, leaseId), LeaseRequest::decodeTtl));
     }
 
-    /** Completes if {@code caller} passes the permission check {@code need}, and fails otherwise. */
+    /** Completes if {@code caller} passes the permission check {@code authorize}, and fails otherwise. */
     private CompletableFuture<Void> allowed(Caller caller, Consumer<Rights> authorize) {
         return auth.get().rights(caller).isRoot()
                 ? CompletableFuture.completedFuture(null)

@@ -24,8 +24,8 @@ public record LeaseRequest(Kind kind, long leaseId) {
         RENEW,
         TIME_TO_LIVE,
         /**
-         * A query for a lease's TTL and its attached keys, which only members of earlier releases send. It may fail if
-         * the keys do not fit in the response.
+         * A query for a lease's TTL and its attached keys. Only members of earlier releases send this query. It may
+         * fail if the keys do not fit in the response.
          */
         TIME_TO_LIVE_WITH_KEYS
     }

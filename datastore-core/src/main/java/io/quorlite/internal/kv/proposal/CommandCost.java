@@ -71,8 +71,8 @@ public final class CommandCost {
 
     /**
      * Returns the approximate number of bytes that the command may add to the database. Returns 0 for commands that are
-     * exempt from the quota: those that add nothing, and those needed to recover a full store, such as system record
-     * writes.
+     * exempt from the quota: those that add nothing, and those needed to recover a full store, such as writes to
+     * cluster metadata.
      */
     public static long growth(Command command) {
         if (command instanceof Command.Write write) {

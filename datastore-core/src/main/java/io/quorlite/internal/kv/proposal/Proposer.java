@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * {@link #propose} or the apply thread does the sending, one thread at a time, so commands are sent in arrival order.
  *
  * <p>A command that never entered a log is resent until its deadline, or rejected. The outcome of a sent command is
- * unknown until either it is applied or an entry of a later term is. In the second case it has failed, because an
- * earlier term's entry never follows a later term's.
+ * unknown until it is applied. If an entry of a later term is applied first, the command has failed, because terms
+ * never decrease along the log.
  *
  * <p>Thread-safe. One lock guards all state; it is never held while calling the Raft log or completing a future.
  */
@@ -57,9 +57,9 @@ public final class Proposer {
             Math.min(64L << 20, Math.max(12L << 20, HeapLimits.ofThisProcess().resultBytes()));
 
     /**
-     * Sets the overload threshold: new client commands are rejected if the oldest queued command has waited longer than
-     * the request timeout divided by this number. A new command would probably wait as long, time out while being
-     * replicated, and so have an unknown outcome.
+     * The divisor of the request timeout that gives the overload threshold. If the oldest queued command has waited
+     * longer than that threshold, new client commands are rejected. A new command would probably wait just as long and
+     * then time out during replication, which leaves its outcome unknown.
      */
     private static final int WAIT_DIVISOR = 2;
 
