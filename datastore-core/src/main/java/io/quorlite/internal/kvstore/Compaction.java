@@ -40,8 +40,8 @@ final class Compaction {
     private static final int ROWS_PER_PAGE = 16;
 
     /**
-     * After a compaction, up to 1/{@code FREE_SHARE} of the database's pages stay free for future rows instead of being
-     * returned to the file system.
+     * After a compaction, up to 1/{@code FREE_PAGES_DIVISOR} of the database's pages stay free for future rows instead
+     * of being returned to the file system.
      */
     private static final int FREE_PAGES_DIVISOR = 8;
 

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  * use, not thread-safe.
  *
  * <p>The compacted revision itself may have no rows: a restore skips to a revision that no transaction wrote, and
- * etcd's compaction can remove a tombstone there. If one transaction wrote a key twice, a compaction to that revision
- * keeps only the newest version. A watch that starts there receives only that version, as from etcd, even if the older
- * row has not been physically deleted yet.
+ * etcd's compaction can remove a tombstone at that revision.
+ *
+ * <p>If the transaction at the compacted revision wrote a key twice, compaction keeps only the newer version. As in
+ * etcd, a watch that starts at that revision receives only the newer version, even if the older row has not been
+ * physically deleted yet.
  */
 final class HistoryReader {
     /**

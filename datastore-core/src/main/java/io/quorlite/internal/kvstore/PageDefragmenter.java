@@ -34,8 +34,8 @@ final class PageDefragmenter {
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
     /**
-     * The maximum number of row groups to skip after rewriting one group of adjacent rows saved no page. The rows that
-     * follow are then usually dense already.
+     * The maximum number of groups of adjacent rows that defragmentation skips at once. Groups are skipped if rewriting
+     * the previous group freed no page, because the rows that follow are then usually dense already.
      */
     private static final int SKIPPED_RUNS_MAX = 8;
 

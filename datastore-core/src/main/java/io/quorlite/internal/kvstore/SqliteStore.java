@@ -215,8 +215,9 @@ public final class SqliteStore implements Store {
     }
 
     /**
-     * Opens the database. If a staged backup is marked for loading, it first replaces the data with that backup, so a
-     * pending restore also completes after a crash.
+     * Opens the database, and first completes any pending online restore. A restore is pending if its backup is stored
+     * in the database and marked for loading; that backup then replaces the data. This also completes a restore that a
+     * crash interrupted.
      */
     public static SqliteDatabase<HistoryRowReader> openLoaded(Path file, int readConnections) throws IOException {
         SqliteDatabase<HistoryRowReader> database = SqliteDatabase.open(file, Schema.TABLES, readConnections);

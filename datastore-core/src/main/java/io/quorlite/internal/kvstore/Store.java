@@ -67,8 +67,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
         /**
          * Locates the SQL databases that follow the key-value database in the snapshot file {@code copy}.
          *
-         * @throws io.quorlite.internal.storage.bundle.CorruptBundleException if they are not the databases that the store's system
-         *     records list
+         * @throws io.quorlite.internal.storage.bundle.CorruptBundleException if they differ from the SQL databases
+         *     listed in the snapshot's system records (cluster metadata)
          */
         default Bundle appendedDatabases(Path copy) throws IOException {
             return new Bundle(0, List.of());
@@ -93,7 +93,10 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
      */
     void restoreLeases(Consumer<Lease> granted, BiConsumer<Bytes, Long> attached);
 
-    /** Returns the system records that were loaded at startup, sorted by name. Call it once, before the first batch. */
+    /**
+     * Returns the system records (cluster metadata) that were loaded at startup, sorted by name. Call it once, before
+     * the first call of {@code begin}.
+     */
     List<SystemRecord> takeRecords();
 
     /**
@@ -114,7 +117,7 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     /**
      * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
      * {@code main} must have been written since the last call of {@link #begin}. The version is found even if a
-     * compaction since that call has passed {@code main}.
+     * revision above {@code main} has been compacted since that call.
      */
     @Nullable KeyValue previous(Bytes key, long main);
 
@@ -198,8 +201,8 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     }
 
     /**
-     * Switches between minimizing disk use at the cost of speed ({@code little} is true) and normal operation. Do not
-     * call it between {@link #begin} and {@link #commit}.
+     * Minimizes disk use at the cost of speed if {@code lowDiskSpace} is true, and otherwise resumes normal operation.
+     * Do not call it between {@link #begin} and {@link #commit}.
      */
     default void minimizeDiskUse(boolean lowDiskSpace) {}
 
@@ -261,12 +264,13 @@ public interface Store extends LeaseStore, SystemStore, StagingStore, AutoClosea
     HistoryHash hash(long revision);
 
     /**
-     * Verifies the checksums of a limited number of history rows, starting at the packed revision {@code from}, and
-     * throws if a row is corrupt. Any thread may call it.
+     * Verifies the checksums of a limited number of history rows, and throws if a row is corrupt. Any thread may call
+     * it.
      *
+     * @param from the main and sub revision of the first row, packed into one number
      * @param rowsMax the number of rows after which to stop
      * @param bytesMax the key and value bytes after which to stop
-     * @return the packed revision at which to continue, or 0 after the last row
+     * @return the value of {@code from} with which to continue, or 0 after the last row
      */
     default long verify(long from, int rowsMax, long bytesMax) {
         return 0;

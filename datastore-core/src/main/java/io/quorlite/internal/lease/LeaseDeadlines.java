@@ -67,9 +67,9 @@ public final class LeaseDeadlines {
     private long latestMillis = Long.MIN_VALUE; // the latest time passed in so far
 
     /**
-     * Starts tracking {@code leases} when this member becomes the leader. Each lease gets its checkpointed remaining
-     * time or else its full TTL, plus {@code extendMillis} for the period in which clients may have been unable to
-     * renew.
+     * Starts tracking {@code leases} when this member becomes the leader. Each lease gets the remaining time that an
+     * earlier leader recorded in the Raft log, or its full TTL if none was recorded. {@code extendMillis} is added in
+     * both cases, because clients may have been unable to renew during the leader change.
      */
     public synchronized void promote(Collection<Lease> leases, long givenMillis, long extendMillis) {
         long nowMillis = latest(givenMillis);
@@ -187,9 +187,9 @@ public final class LeaseDeadlines {
     }
 
     /**
-     * Returns up to {@code limit} leases that are due for a checkpoint, each with its current
-     * {@link Lease#remainingSeconds()}, and schedules their next checkpoint. They cannot be renewed until the caller
-     * calls {@link #checkpointsProposed}.
+     * Returns up to {@code limit} leases that are due for a checkpoint (recording the remaining TTL in the Raft log),
+     * and schedules their next checkpoint. Each returned lease carries its current {@link Lease#remainingSeconds()}.
+     * These leases cannot be renewed until the caller calls {@link #checkpointsProposed}.
      */
     public synchronized List<Lease> dueCheckpoints(long givenMillis, int limit) {
         long nowMillis = latest(givenMillis);

@@ -55,7 +55,7 @@ public final class LeaseTable implements LeaseAttachments {
         return granted.size();
     }
 
-    /** Returns the number of keys that are attached to a lease. */
+    /** Returns the total number of keys attached to leases, over all leases. */
     public synchronized int attachedKeys() {
         return leaseByKey.size();
     }

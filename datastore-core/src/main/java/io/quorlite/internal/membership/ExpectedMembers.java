@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks members that were added before they run, as etcd allows. They are not in the Raft group and do not count for
- * the quorum. The leader keeps trying to connect to them, and adds each one when it responds.
+ * Tracks members that were added to the cluster but have not started yet, which etcd's API allows. They are not in the
+ * Raft group and do not count for the quorum. The leader keeps trying to connect to them, and adds each one to the
+ * group when it responds.
  *
- * <p>All are stored in one system record, one line {@code id address learner|voter} each, so that concurrent additions
- * conflict. Thread-safe; no method blocks.
+ * <p>The whole list is stored in one system record (an entry of the cluster metadata), so that concurrent additions are
+ * detected as a conflict. Each member has one line, {@code id address learner|voter}. Thread-safe; no method blocks.
  */
 public final class ExpectedMembers {
     /** The maximum number of members that have been added but have not started yet. */

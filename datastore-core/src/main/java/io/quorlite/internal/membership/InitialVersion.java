@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class InitialVersion {
     /**
-     * How long to wait for all members to report their release. A member that is replicating the log but fails to
-     * report twice in a row is assumed to run release 0.1, which never reports.
+     * How long one poll waits for all members to report their software release. A member that is replicating the log
+     * but misses two consecutive polls is assumed to run release 0.1, which never reports.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 

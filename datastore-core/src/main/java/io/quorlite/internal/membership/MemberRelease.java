@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The release that a member reports running, stored in the cluster metadata as the release, a space and
- * {@code answered}.
+ * The software release that a member reports running. Stored in the cluster metadata as the text
+ * {@code "RELEASE ANSWERED"}.
  *
- * @param answered the number of the last {@link VersionPoll} request that the member responded to, or 0 if there is
- *     none
+ * @param answered the number that identifies the last {@link VersionPoll} request to which the member responded, or 0
+ *     if there is none
  */
 public record MemberRelease(Release release, long answered) {
     static String recordName(long memberId) {

@@ -77,8 +77,8 @@ public final class RestorePreflight {
     }
 
     /**
-     * Returns whether {@code question} is still the stored preflight request. A restore that was started on another
-     * member may have replaced it.
+     * Returns whether {@code request} is still the stored request that asks all members whether they can load a backup.
+     * A restore that was started on another member may have replaced that request.
      */
     public boolean isCurrent(Request request) {
         return records.get(REQUEST).map(RestorePreflight::text).orElse("").equals(request.text());

@@ -76,9 +76,10 @@ public final class RoleKeeper {
     /**
      * Creates the automatic role manager of one member.
      *
-     * @param configured the configured numbers of voters and standbys, or null to disable role management
-     * @param unrelated tests whether a change failed for a reason unrelated to its member, such as another change in
-     *     progress
+     * @param configured the configured numbers of voters and standbys (learners kept ready to replace a voter), or null
+     *     to disable role management
+     * @param unrelated tests whether a role change failed for a reason unrelated to the member being changed, such as
+     *     another change in progress
      * @param executor runs the checks that are triggered from Raft threads
      */
     public RoleKeeper(
@@ -119,8 +120,8 @@ public final class RoleKeeper {
     }
 
     /**
-     * Returns the target numbers of voters and standbys: those stored in the cluster metadata, or else the configured
-     * ones. Empty if role management is disabled.
+     * Returns the target numbers of voters and standbys (learners kept ready to replace a voter). Targets stored in the
+     * cluster metadata take precedence over the configured ones. Empty if role management is disabled.
      */
     public Optional<RoleTargets> targets() {
         if (configured == null) {
@@ -254,10 +255,12 @@ public final class RoleKeeper {
     }
 
     /**
-     * Executes a role change: promotes or demotes the member in Raft, and updates the role label (standby or spare) in
-     * its attributes. The label is written before a demotion, so that the member has its new role at once. It is
-     * written after a promotion, because writing it also marks a joining member as joined. If the attributes changed
-     * concurrently, the change stops and the next check plans again.
+     * Executes a role change: promotes or demotes the member in Raft, and updates the label in its attributes. The
+     * label is the member's role as a learner: standby (preferred for promotion) or spare.
+     *
+     * <p>A demotion writes the label first, so that the member has its new role at once. A promotion writes the label
+     * last, because that write also marks a joining member as joined. If the attributes changed concurrently, the role
+     * change stops, and the next check plans it again.
      */
     private CompletableFuture<?> execute(RoleChange change, Role before) {
         long id = change.memberId();

@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RoleView {
     /**
      * The minimum time without a response after which a member counts as offline. It is well above the election
-     * timeout, so that a brief pause does not demote a voter, and well below the timeout of callers that wait for a
-     * replacement.
+     * timeout, so that a brief pause does not demote a voter. It is well below the timeout of callers that wait for an
+     * offline voter to be replaced.
      */
     static final long OFFLINE_MILLIS_MIN = 3_000;
 

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The system record that stores the cluster version. {@link #view} caches the version for its readers. Thread-safe. */
+/**
+ * Access to the cluster version, which is stored in a system record (replicated cluster metadata). {@link #view} caches
+ * the version for its readers. Thread-safe.
+ */
 public final class StoredVersion {
     public static final String RECORD = "version/cluster";
 
@@ -51,17 +54,26 @@ public final class StoredVersion {
         return read(records).isPresent();
     }
 
-    /** Returns the stored or else the assumed cluster version. {@link ClusterVersion#current} follows slightly later. */
+    /**
+     * Returns the stored cluster version, or the version passed to the constructor if none is stored.
+     * {@link ClusterVersion#current} reflects a change slightly later than this method.
+     */
     Release get() {
         return read(records).orElse(assumed);
     }
 
-    /** Returns whether this member created the cluster alone, so that the cluster version is known before it is stored. */
+    /**
+     * Returns whether this member created the cluster as its only member. The cluster version is then this member's
+     * software release, even before that version is stored.
+     */
     boolean isSoleFounder() {
         return assumed.equals(Release.THIS);
     }
 
-    /** Signals that the cluster has its initial version, which releases the callers of {@link ClusterVersion#reaches}. */
+    /**
+     * Signals that the cluster has its initial version. Calls of {@link ClusterVersion#reaches} that are waiting for
+     * that version then continue.
+     */
     void markFormed() {
         formed.complete(null);
     }

@@ -46,9 +46,10 @@ public final class VersionKeeper implements MemberBelongings {
     private int ticksToSkip; // used only by the ticking thread
 
     /**
-     * Creates this member's maintainer of the cluster version.
+     * Creates the component that maintains the cluster version on this member.
      *
-     * @param founding whether this is an initial member of a cluster that had no version at the last check
+     * @param founding whether this member is one of a new cluster's initial members and has not yet seen a stored
+     *     cluster version
      * @param versionListener receives the cluster version, repeatedly
      * @param random generates {@link VersionPoll} request numbers that differ from those of other members
      */
@@ -70,8 +71,9 @@ public final class VersionKeeper implements MemberBelongings {
     }
 
     /**
-     * Raises the cluster version to this release. Fails with {@link ReplicationException.Kind#MEMBERSHIP} if any member
-     * does not confirm within {@code patience} that it runs this release.
+     * Raises the cluster version to this member's software release. Fails with
+     * {@link ReplicationException.Kind#MEMBERSHIP} unless every member confirms within {@code timeout} that it runs
+     * that release.
      */
     public CompletableFuture<Void> raise(Duration timeout) {
         return raise(timeout, ATTEMPTS_MAX);

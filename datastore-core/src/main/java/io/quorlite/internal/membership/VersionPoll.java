@@ -35,11 +35,11 @@ public final class VersionPoll {
     private final AtomicReference<@Nullable Request> current = new AtomicReference<>();
 
     /**
-     * The result of asking all members to confirm that they run this release.
+     * The result of asking all members to confirm that they run the same software release as this member.
      *
-     * @param done whether the cluster version is now this release or a later one
-     * @param silent the members that did not confirm this release. If empty while {@code done} is false, another member
-     *     made a concurrent request
+     * @param done whether the cluster version is now this member's release or a later one
+     * @param silent the members that did not confirm. If the list is empty and {@code done} is false, a concurrent
+     *     request from another member replaced this member's request
      */
     record Result(boolean done, List<Member> silent) {}
 
@@ -92,8 +92,8 @@ public final class VersionPoll {
     }
 
     /**
-     * Asks all members to confirm that they run this release, and raises the cluster version if they do so within
-     * {@code patience}. If such a request is already in progress, returns its result.
+     * Asks all members to confirm that they run this member's software release, and raises the cluster version if they
+     * do so within {@code timeout}. If such a request is already in progress, returns that request's result.
      */
     CompletableFuture<Result> ask(Duration timeout) {
         long number = Math.max(1, random.getAsLong() >>> 1);
@@ -120,8 +120,8 @@ public final class VersionPoll {
     }
 
     /**
-     * Fails the pending request for the members' releases with {@code NO_LEADER} if it has timed out. Call it instead
-     * of {@link #tick}, on the same thread, while there is no leader.
+     * Fails the pending poll (which asks all members for their software release) with {@code NO_LEADER} if the poll has
+     * timed out. While there is no leader, call this method instead of {@link #tick}, on the same thread.
      */
     void tickWithoutLeader() {
         Request request = current.get();
@@ -133,8 +133,8 @@ public final class VersionPoll {
     }
 
     /**
-     * Fails the pending request for the members' releases with {@code reason}. Later requests fail anyway, because the
-     * cluster metadata can no longer be changed.
+     * Fails the pending poll (which asks all members for their software release) with {@code reason}. Called when this
+     * member can no longer change the cluster metadata. Later polls need such a change, so they fail without this call.
      */
     void stop(Exception reason) {
         Request request = current.getAndSet(null);
@@ -178,8 +178,9 @@ public final class VersionPoll {
     }
 
     /**
-     * Returns the metadata transaction that raises the cluster version to this release. It has no effect if the stored
-     * request {@code call} or the version has changed meanwhile, which the next {@link #tick} detects.
+     * Returns the metadata transaction that raises the cluster version to this member's software release. The
+     * transaction has no effect if {@code requestRecord} or the cluster version has changed meanwhile. The next
+     * {@link #tick} detects that case.
      */
     private SystemTxn raising(SystemRecord requestRecord) {
         return new SystemTxn(

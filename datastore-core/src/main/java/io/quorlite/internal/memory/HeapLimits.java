@@ -13,8 +13,8 @@ public record HeapLimits(long heapBytes) {
     private static final long BASE_BYTES = 24L << 20;
 
     /**
-     * The unit to which a recommended heap size is rounded up. One more unit is added for a survivor space, which
-     * {@link Runtime#maxMemory} does not count.
+     * The unit, in bytes, to which a recommended heap size is rounded up. The recommendation includes one extra unit,
+     * because {@link Runtime#maxMemory} reports the heap without one of the garbage collector's survivor spaces.
      */
     private static final long STEP_BYTES = 32L << 20;
 
@@ -62,8 +62,8 @@ public record HeapLimits(long heapBytes) {
     }
 
     /**
-     * Returns the heap limit for request results, in bytes. The limit applies once to all concurrent reads together,
-     * and separately to the log entry being applied.
+     * Returns the heap limit for request results, in bytes. All concurrent reads share one allowance of this size. The
+     * log entry being applied has a second allowance of the same size.
      */
     public long resultBytes() {
         return percent(RESULT_PERCENT);

@@ -53,8 +53,8 @@ public final class KeyRangeSet {
     }
 
     /**
-     * Returns the first of some keys that is not in this set, or null if the set contains them all. Seeks once at the
-     * start and at most once per range.
+     * Iterates over {@code keys} in key order and returns the first that is not in this set, or null if the set
+     * contains them all. Calls {@code keys} once at the start and at most once per range of this set.
      *
      * @param keys returns the first key at or after its argument, or null if there is none
      */

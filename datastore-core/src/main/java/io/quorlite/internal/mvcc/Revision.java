@@ -28,12 +28,12 @@ public record Revision(long main, int sub) implements Comparable<Revision> {
         return main << SUB_BITS | sub;
     }
 
-    /** Returns the first packed revision of {@code main}. */
+    /** Returns the revision with the main revision {@code main} and sub revision 0, packed into one number. */
     public static long firstOf(long main) {
         return main << SUB_BITS;
     }
 
-    /** Returns the last possible packed revision of {@code main}. */
+    /** Returns the main revision {@code main} with the highest possible sub revision, packed into one number. */
     public static long lastOf(long main) {
         return main << SUB_BITS | (SUB_LIMIT - 1);
     }

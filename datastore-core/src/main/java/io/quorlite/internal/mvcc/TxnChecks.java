@@ -106,8 +106,9 @@ final class TxnChecks {
     }
 
     /**
-     * Checks the revision of a range. Unlike a standalone range, a range in a transaction may not request a negative
-     * revision after a compaction.
+     * Checks that the revision requested by a range read is neither in the future nor compacted. In a transaction, a
+     * negative revision that is below the compacted revision is rejected too, although a standalone range read accepts
+     * it.
      */
     private void checkRange(Op.Range range) {
         if (range.revision() == 0) {

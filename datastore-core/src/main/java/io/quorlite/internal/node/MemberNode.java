@@ -338,8 +338,8 @@ public final class MemberNode implements AutoCloseable {
     }
 
     /**
-     * Takes a failed member out of the Raft group's work by closing replication, so that it cannot remain the leader.
-     * Runs asynchronously, because the calling thread may be one of the Raft library's.
+     * Closes replication after this member has failed, so that the member stops taking part in Raft and cannot remain
+     * the leader. Runs asynchronously, because the calling thread may be one of the Raft library's.
      */
     private void closeReplicationAsync() {
         try {

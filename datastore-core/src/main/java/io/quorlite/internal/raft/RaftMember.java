@@ -482,9 +482,9 @@ final class RaftMember {
     }
 
     /**
-     * Transfers leadership before shutdown, which takes milliseconds instead of an election timeout. Retries, because a
-     * membership change may be in progress or the target may stop responding, and gives up after a second, when an
-     * election is no slower.
+     * Transfers leadership before shutdown, so that the cluster is without a leader for milliseconds instead of an
+     * election timeout. Retries, because a membership change may be in progress or the target may stop responding.
+     * Gives up after a second, because waiting longer would be no faster than an election.
      */
     private void transferLeadershipBeforeStop() {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);

@@ -193,8 +193,10 @@ public final class RaftReplication implements Replication {
 
     /**
      * Checks that the database and the log belong together. Fails if the database lacks entries that the log has
-     * compacted, or if the log has lost entries and possibly votes. A member with other voters may have applied
-     * slightly more than its own log holds (see {@link LostLogTailPolicy}); a sole voter never has.
+     * compacted, or if the log has lost entries and possibly votes.
+     *
+     * <p>If the cluster has other voters, the database's applied index may be slightly beyond the end of the log (see
+     * {@link LostLogTailPolicy}). For a sole voter that is an error.
      */
     private void requireMatchingLog(Replica replica, long lastIndex, long recordIndex, long term, boolean alone)
             throws CorruptLogException {

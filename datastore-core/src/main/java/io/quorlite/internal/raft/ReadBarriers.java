@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * Implements ReadIndex (Raft dissertation, section 6.4) with SOFAJRaft's heartbeat rounds. One round is in flight at a
  * time, shared by all reads that were waiting when it began. Thread-safe.
  *
- * <p>It adds two safeguards to SOFAJRaft. First, no round starts before the leader has applied its first entry of the
- * term; SOFAJRaft omits that check in a single-node cluster. Second, during a membership change an empty entry is
- * committed instead of a round, because that needs the majorities of both configurations, while SOFAJRaft would contact
- * only the new one.
+ * <p>This class adds two safeguards to SOFAJRaft. First, no round starts before the leader has applied its first entry
+ * of the term; SOFAJRaft omits that check in a single-node cluster. Second, during a membership change the leader
+ * commits an empty entry instead of running a round. The commit needs majorities of both the old and the new
+ * configuration, whereas SOFAJRaft's round would contact only the new one.
  *
- * <p>A follower requests the read index from the leader it knows, in the term it knows, and shares its requests among
- * reads in the same way.
+ * <p>A follower sends its current term to the leader and requests the read index. It too has one request in flight at a
+ * time, shared by the waiting reads.
  */
 final class ReadBarriers {
     private static final int RETRY_MILLIS = 5;

@@ -136,8 +136,8 @@ public final class StoppedMember {
      * and an entry that marks all others as removed. Existing entries are kept, and are committed when the member
      * starts. Can be repeated after a crash.
      *
-     * @param appliedIndex the database's durable applied index; if the log ends before it, as a leader's log may, the
-     *     log is reset to start after that index
+     * @param appliedIndex the database's durable applied index. If the log ends before that index, the log is reset to
+     *     start after it. This can happen on a leader, which may apply entries before its own log has them on disk
      */
     public void becomeSurvivor(long appliedIndex, long appliedTerm) throws IOException {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

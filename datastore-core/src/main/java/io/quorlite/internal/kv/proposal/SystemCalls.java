@@ -30,9 +30,10 @@ public final class SystemCalls implements SystemRecords {
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates the API for system records.
+     * Creates the API for system records (replicated cluster metadata).
      *
-     * @param table supplies the current table of system records, which is a new object after a snapshot is installed
+     * @param table supplies the current table of system records; installing a snapshot replaces that table with a new
+     *     object
      */
     public SystemCalls(Supplier<SystemTable> table, AppliedBarriers barriers, Proposer proposer) {
         this.table = table;

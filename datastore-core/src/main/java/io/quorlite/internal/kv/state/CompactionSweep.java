@@ -35,8 +35,9 @@ public final class CompactionSweep {
     private static final int PAUSE_FACTOR = 29;
 
     /**
-     * The maximum number of revisions that clients write during the pause between two deletion steps (slices). Deletion
-     * must outpace the writes, or each compaction would leave more obsolete rows than the previous one.
+     * Limits the pause between two steps that delete compacted rows: at the current write rate, clients write at most
+     * this many revisions during the pause. Deletion must outpace the writes, or each compaction would leave more
+     * obsolete rows than the previous one.
      */
     private static final int REVISIONS_PER_SLICE = SLICE_ROWS_MAX / 3;
 

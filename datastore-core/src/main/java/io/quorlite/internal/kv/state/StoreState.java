@@ -274,10 +274,11 @@ public final class StoreState implements AutoCloseable {
     }
 
     /**
-     * Replaces the corrupt database with the snapshot {@code copy}; keeps the old file if the snapshot fails
+     * Replaces the corrupt database with the snapshot {@code copy}. Keeps the old file if the snapshot fails
      * verification. The new database is used after {@link #returnToService}.
      *
-     * @param minimumIndex the minimum applied index of the snapshot, because the log may be compacted up to there
+     * @param minimumIndex the log index that the snapshot must include, because the Raft log may no longer have the
+     *     entries up to that index
      */
     public void replaceCorrupt(Path copy, long minimumIndex) throws IOException {
         StorePosition position = stores.position(copy);

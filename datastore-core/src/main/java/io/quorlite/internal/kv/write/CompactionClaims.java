@@ -33,8 +33,8 @@ final class CompactionClaims {
     }
 
     /**
-     * Returns whether {@code command} may bypass the storage quota: it is kube-apiserver's write of
-     * {@code compact_rev_key}, and the rate limit for such writes allows it.
+     * Returns whether {@code command} may bypass the storage quota. That is allowed only for kube-apiserver's write to
+     * {@code compact_rev_key}, which precedes each compaction, and only within a rate limit.
      */
     boolean admit(Command command) {
         return command instanceof Command.Write write && isClaim(write.txn()) && tryAcquire();

@@ -44,8 +44,9 @@ public final class WritePath {
     private static final long LEASE_TTL_SECONDS_MIN = 2;
 
     /**
-     * The limit on the bytes that a transaction's comparisons and sorted ranges may scan when it is applied, because
-     * every member's apply thread stalls during the scan. Twice the database's size is allowed if that is more.
+     * The limit on the bytes that a transaction's comparisons and sorted ranges may scan. The scan is limited because
+     * it stalls every member's apply thread. The effective limit is this value or twice the database's size, whichever
+     * is larger.
      */
     private static final long SCANNED_BYTES_MAX = 1L << 30;
 

@@ -19,8 +19,8 @@ public final class AppendedDatabases {
     private AppendedDatabases() {}
 
     /**
-     * Locates the SQL databases that follow the key-value database in {@code file}, and checks that they are exactly
-     * those listed in that database's system records.
+     * Locates the SQL databases that follow the key-value database in {@code file}. Checks that they are exactly the
+     * SQL databases listed in the key-value database's system records (cluster metadata).
      *
      * @param end the file offset at which the appended databases end
      * @throws CorruptBundleException if a database is missing or unexpected
@@ -41,7 +41,7 @@ public final class AppendedDatabases {
      * Afterwards {@code file} contains only the key-value database.
      *
      * @param directory the target directory, created if missing
-     * @param shift added to each database id to form its file name
+     * @param shift an offset added to each database's id; the extracted file is named after the sum
      * @return false if there are no appended databases
      * @throws CorruptBundleException if the databases are incomplete or corrupt
      */

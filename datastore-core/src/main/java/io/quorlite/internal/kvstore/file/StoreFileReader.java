@@ -69,7 +69,10 @@ public final class StoreFileReader implements AutoCloseable {
         }
     }
 
-    /** Returns the system records in the file. A backup has only those for users, roles and SQL databases. */
+    /**
+     * Returns the system records (cluster metadata) in the file. A backup contains only the records for users, roles
+     * and SQL databases.
+     */
     public List<SystemRecord> records() {
         try {
             return SqliteRecords.load(connection, new RecordSum());

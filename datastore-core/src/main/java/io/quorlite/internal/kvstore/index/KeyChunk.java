@@ -46,8 +46,10 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
     }
 
     /**
-     * Returns a copy with a new key inserted at {@code at}. The key's history holds only its first version, at
-     * {@code packed}.
+     * Returns a copy of this chunk with a new key inserted at position {@code at}.
+     *
+     * @param history the key's versions; holds only the first version
+     * @param packed that version's main and sub revision, packed into one number
      */
     KeyChunk with(int at, Bytes key, KeyHistory history, boolean exists, long packed) {
         int n = keys.length;
@@ -63,8 +65,10 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
     }
 
     /**
-     * Returns a copy of this chunk with {@code alive} adjusted, after one of its keys was recreated ({@code lives} is
-     * true) or deleted at the packed revision {@code packed}.
+     * Returns a copy of this chunk with an updated count of live keys, after one of its keys was recreated or deleted.
+     *
+     * @param exists true if the key was recreated, false if it was deleted
+     * @param packed the change's main and sub revision, packed into one number
      */
     KeyChunk changed(boolean exists, long packed) {
         return new KeyChunk(keys, histories, alive + (exists ? 1 : -1), packed);
@@ -109,8 +113,8 @@ record KeyChunk(Bytes[] keys, KeyHistory[] histories, int alive, long aliveSince
     }
 
     /**
-     * Counts the keys in positions {@code from} (inclusive) to {@code to} (exclusive) that exist at the packed revision
-     * {@code limit}.
+     * Counts the keys in positions {@code from} (inclusive) to {@code to} (exclusive) that exist at the revision
+     * {@code limit} (main and sub revision, packed into one number).
      */
     int alive(int from, int to, long limit) {
         if (from == 0 && to == keys.length && aliveSince <= limit) {

@@ -38,7 +38,12 @@ public final class KeyHistory {
     private long createRevision;
     private long version;
 
-    /** Appends the newest version. Writer thread only; {@code packed} must be greater than all earlier revisions. */
+    /**
+     * Appends the key's newest version. Writer thread only.
+     *
+     * @param packed the version's main and sub revision, packed into one number; must be greater than all earlier
+     *     revisions
+     */
     void append(long packed, boolean tombstone, long createRevision, long version) {
         long[] array = versions;
         int n = (int) array[0];
@@ -57,8 +62,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Returns the newest packed revision at or below {@code limit}: negated for a tombstone, 0 if there is none. Any
-     * thread may call it.
+     * Returns the revision of the newest version at or below {@code limit}: negated for a tombstone, 0 if there is
+     * none. Both revisions are packed: main and sub revision in one number. Any thread may call it.
      */
     public long floor(long limit) {
         long[] array = versions;
@@ -80,7 +85,8 @@ public final class KeyHistory {
     }
 
     /**
-     * Returns the newest packed revision, negated for a tombstone. Writer thread only; the history must not be empty.
+     * Returns the newest version's main and sub revision, packed into one number and negated for a tombstone. Writer
+     * thread only; the history must not be empty.
      */
     long newest() {
         long[] array = versions;
@@ -120,7 +126,10 @@ public final class KeyHistory {
         return true;
     }
 
-    /** Returns the index of the newest entry at or below {@code limit}, or 0 if there is none. */
+    /**
+     * Returns the array index of the newest version whose revision is at or below {@code limit}, or 0 if there is none.
+     * The versions are at the indexes 1 to {@code n}.
+     */
     private static int floorIndex(long[] array, int n, long limit) {
         if (n == 0 || Math.abs(array[n]) <= limit) {
             return n; // fast path: most reads want the newest version
@@ -146,7 +155,10 @@ public final class KeyHistory {
         cachePosition = position;
     }
 
-    /** A callback that receives the packed revision of each version that compaction drops. */
+    /**
+     * A callback for each version that compaction drops. Receives the version's main and sub revision, packed into one
+     * number.
+     */
     @FunctionalInterface
     public interface LongSink {
         void accept(long packed);

@@ -80,14 +80,16 @@ public final class KeyIndex {
         heapBytes.set(0);
     }
 
-    /** Returns the largest possible packed revision of main revision {@code main}. */
+    /** Returns the main revision {@code main} with the highest possible sub revision, packed into one number. */
     public static long limitOf(long main) {
         return main >= Revision.MAIN_MAX ? Long.MAX_VALUE : Revision.lastOf(main);
     }
 
     /**
-     * Appends a version and returns the key's history. Writer thread only; {@code packed} must be greater than all
-     * earlier revisions.
+     * Appends a version and returns the key's history. Writer thread only.
+     *
+     * @param packed the version's main and sub revision, packed into one number; must be greater than all earlier
+     *     revisions
      */
     public KeyHistory append(Bytes key, long packed, boolean tombstone, long createRevision, long version) {
         grow(IndexSize.of(0, 0, 1));
@@ -197,8 +199,8 @@ public final class KeyIndex {
     }
 
     /**
-     * Returns the packed revision of the key's newest version at or below {@code limit}: negated for a tombstone, 0 if
-     * there is none.
+     * Looks up the key's newest version at or below {@code limit}, and returns its revision. The result is negated for
+     * a tombstone, and 0 if there is no such version. Both revisions are packed: main and sub revision in one number.
      */
     public long floor(Bytes key, long limit) {
         KeyHistory history = history(key);
@@ -213,7 +215,10 @@ public final class KeyIndex {
         return directory.length();
     }
 
-    /** Counts the keys in {@code range} that exist at the packed revision {@code limit}. */
+    /**
+     * Counts the keys in {@code range} that exist at the revision {@code limit} (main and sub revision, packed into one
+     * number).
+     */
     public long count(KeyRange range, long limit) {
         if (range.single()) {
             return floor(range.from(), limit) > 0 ? 1 : 0;
@@ -258,7 +263,8 @@ public final class KeyIndex {
     }
 
     /**
-     * Visits the keys that exist at the packed revision {@code limit}, in key order, until the visitor returns false.
+     * Visits the keys in {@code range} in key order, until the visitor returns false. Includes the keys that exist at
+     * the revision {@code limit} (main and sub revision, packed into one number).
      */
     public void scan(KeyRange range, long limit, Visitor visitor) {
         if (range.isEmpty()) {
@@ -284,10 +290,11 @@ public final class KeyIndex {
     }
 
     /**
-     * Drops the superseded versions of the keys after {@code after}, and passes their packed revisions to
-     * {@code dropped}. Processes whole chunks until it has visited {@code keysMax} keys. Writer thread only.
+     * Drops superseded versions from the keys that follow {@code after}. Processes whole chunks (groups of adjacent
+     * keys) until it has visited {@code keysMax} keys. Writer thread only.
      *
      * @param after the key at which the previous call stopped, or null to start
+     * @param dropped receives each dropped version's main and sub revision, packed into one number
      * @return the key at which this call stopped, or null if it reached the end
      */
     public @Nullable Bytes compact(@Nullable Bytes after, int keysMax, long compacted, KeyHistory.LongSink dropped) {

@@ -39,8 +39,8 @@ public final class RowCache {
     private static final int INITIAL_SLABS = 4;
 
     /**
-     * Controls cache growth: when the newest slab (1 MiB array) is full, another is allocated if more than
-     * 1/{@code GROWTH_MISS_DIVISOR} of it was filled after cache misses.
+     * Controls when the cache grows. The cache consists of slabs (1 MiB arrays). When the newest slab is full, another
+     * is allocated if rows read after cache misses fill more than 1/{@code GROWTH_MISS_DIVISOR} of the full slab.
      */
     private static final int GROWTH_MISS_DIVISOR = 16;
 
@@ -85,7 +85,12 @@ public final class RowCache {
         }
     }
 
-    /** Caches the version of {@code history}'s key at the packed revision {@code packed}. */
+    /**
+     * Caches one version of a key.
+     *
+     * @param history identifies the key
+     * @param packed the version's main and sub revision, packed into one number
+     */
     public void put(KeyHistory history, long packed, KeyValue kv) {
         byte[] value = kv.value().unsafeArray();
         if (value.length > VALUE_BYTES_MAX || slabs.length == 0) {
@@ -132,8 +137,10 @@ public final class RowCache {
     }
 
     /**
-     * Looks up the version of {@code history}'s key at {@code packed}, and returns whether it is cached.
+     * Looks up one version of a key, and returns whether that version is cached.
      *
+     * @param history identifies the key
+     * @param packed the version's main and sub revision, packed into one number
      * @param scratch receives the row's metadata and, if {@code value} is true, its value
      */
     public boolean find(KeyHistory history, long packed, boolean value, Scratch scratch) {
@@ -204,7 +211,7 @@ public final class RowCache {
             return true;
         }
 
-        /** Returns a copy of the row that is independent of this buffer. */
+        /** Returns the row in this lookup buffer as a copy that stays valid when the buffer is reused. */
         public KeyValue toKeyValue(Bytes key, long packed) {
             return new KeyValue(
                     key,

@@ -58,7 +58,7 @@ public final class Checksum {
         return crc.getValue();
     }
 
-    /** Returns the checksum of a system record, which is never negative. */
+    /** Returns a non-negative checksum of a system record (an entry of the cluster metadata). */
     public long ofRecord(SystemRecord record) {
         byte[] name = record.name().getBytes(StandardCharsets.UTF_8);
         crc.reset();

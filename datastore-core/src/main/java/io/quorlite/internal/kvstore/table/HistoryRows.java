@@ -7,7 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Access to history rows for one read operation. Not thread-safe. */
 public interface HistoryRows {
-    /** Returns the version of {@code key} at the packed revision {@code packed}, or null if there is no such row. */
+    /**
+     * Returns one version of {@code key}, or null if there is no such row.
+     *
+     * @param packed the version's main and sub revision, packed into one number
+     */
     @Nullable KeyValue row(Bytes key, long packed, boolean withValue);
 
     /**
@@ -17,6 +21,9 @@ public interface HistoryRows {
      */
     void rows(List<HistoryRowReader.Location> wanted, boolean withValues, @Nullable KeyValue[] found);
 
-    /** Visits the rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns false. */
+    /**
+     * Visits the rows from revision {@code from} to {@code to} inclusive, until the visitor returns false. Both
+     * revisions are packed: main and sub revision in one number.
+     */
     void history(long from, long to, HistoryRowReader.HistoryVisitor visitor);
 }

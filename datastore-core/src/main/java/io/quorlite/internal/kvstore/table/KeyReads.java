@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyReads {
     /**
-     * The largest key index, in {@code KeyChunk}s, on which a thread that must not block may count a key range.
-     * Corresponds to several hundred thousand keys.
+     * The maximum number of {@code KeyChunk}s (groups of adjacent keys) in the key index for a non-blocking count. With
+     * a larger index, counting a key range takes too long for a thread that must not block. Corresponds to several
+     * hundred thousand keys.
      */
     private static final int NON_BLOCKING_COUNT_CHUNKS_MAX = 4_096;
 

@@ -5,11 +5,11 @@ package io.quorlite.internal.kvstore.table;
  * detect lost rows. It is written once per SQLite transaction, atomically with the changes that it describes.
  *
  * @param appliedIndex the last log entry that the database contains, 0 for none
- * @param stateHash the state machine's running hash at that entry
+ * @param stateHash the cumulative hash of all changes applied up to that entry
  * @param revision the newest complete main revision
  * @param compactRevision the compacted revision, -1 if there was no compaction
  * @param sweptRevision the compacted revision up to which superseded rows have been physically deleted
- * @param records the total number of history rows, leases and system records
+ * @param records the total number of history rows, leases and system records (cluster metadata)
  * @param recordSum the sum of their checksums modulo 2^64, which detects rows that are missing entirely
  */
 public record PositionRow(

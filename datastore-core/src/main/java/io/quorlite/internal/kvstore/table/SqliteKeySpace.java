@@ -160,8 +160,8 @@ public final class SqliteKeySpace implements KeySpace {
 
     /**
      * Returns the version of {@code key} just before main revision {@code main}, or null if the key did not exist.
-     * {@code main} must be above the revision that was compacted when the current (or last) batch of log entries began.
-     * A compaction in that same batch is harmless, because it deletes rows only later.
+     * {@code main} must be above the compacted revision as of the start of the most recent batch of log entries. A
+     * compaction within that batch does not affect the result, because its rows are deleted only later.
      */
     public @Nullable KeyValue previous(Bytes key, long main) {
         return reads.get(key, main - 1);

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The table of system records in SQLite. Used only by the apply thread; changes are part of the open transaction. */
+/**
+ * The SQLite table of system records (replicated cluster metadata). Used only by the apply thread; changes are part of
+ * the open transaction.
+ */
 public final class SqliteRecords {
     private static final String INSERT = "INSERT INTO system (name, version, checksum, value) VALUES (?, ?, ?, ?)";
 
@@ -27,8 +30,8 @@ public final class SqliteRecords {
     }
 
     /**
-     * Loads and verifies all system records, sorted by name. Returns an empty list for a schema version without that
-     * table.
+     * Loads and verifies all system records (cluster metadata), sorted by name. Returns an empty list if the database's
+     * schema version has no table for them.
      */
     public static List<SystemRecord> load(Connection connection, RecordSum sum) throws SQLException {
         List<SystemRecord> records = new ArrayList<>();
@@ -89,7 +92,10 @@ public final class SqliteRecords {
         }
     }
 
-    /** Deletes a record and returns its checksum, or null if it did not exist. */
+    /**
+     * Deletes a system record (an entry of the cluster metadata). Returns the deleted record's checksum, or null if
+     * there was no such record.
+     */
     private @Nullable Long remove(String name) {
         writer.requireOpen();
         try {

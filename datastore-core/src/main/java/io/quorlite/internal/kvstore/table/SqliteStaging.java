@@ -74,7 +74,7 @@ public final class SqliteStaging {
     }
 
     /**
-     * Passes the backup chunks that an online restore has stored in this database to {@code pieces}, in order.
+     * Passes the backup chunks that an online restore has stored in this database to {@code consumer}, in order.
      *
      * @throws CorruptDatabaseException if their total size or hash does not match {@code staging}
      */

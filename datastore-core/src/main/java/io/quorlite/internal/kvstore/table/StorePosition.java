@@ -6,7 +6,7 @@ package io.quorlite.internal.kvstore.table;
  * @param revision the newest complete main revision; 1 for an empty store
  * @param compactRevision the compacted revision, -1 if there was no compaction
  * @param appliedIndex the last log entry that the store contains, 0 for none
- * @param stateHash the state machine's running hash at that entry
+ * @param stateHash the cumulative hash of all changes applied up to that entry
  * @param clusterId the cluster id, 0 if it was never set
  */
 public record StorePosition(

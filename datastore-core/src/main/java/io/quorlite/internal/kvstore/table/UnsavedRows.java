@@ -60,13 +60,17 @@ public final class UnsavedRows {
 
         /**
          * Returns a row source that combines this view's in-memory rows with the rows that {@code stored} reads from
-         * SQLite. The queries of {@code stored} must start after this view was published.
+         * SQLite. {@code stored} must start its queries after this view became visible to readers, or they could miss
+         * older rows.
          */
         public HistoryRows over(HistoryRowReader stored) {
             return count == 0 ? stored : new VisibleRows(this, stored);
         }
 
-        /** Returns the packed revision of the first row, or {@link Long#MAX_VALUE} if the view is empty. */
+        /**
+         * Returns the first row's main and sub revision, packed into one number, or {@link Long#MAX_VALUE} if the view
+         * is empty.
+         */
         long first() {
             return count == 0 ? Long.MAX_VALUE : revisions[0];
         }
@@ -77,8 +81,8 @@ public final class UnsavedRows {
         }
 
         /**
-         * Visits this view's rows from packed revision {@code from} to {@code to} inclusive, until the visitor returns
-         * false.
+         * Visits this view's rows from revision {@code from} to {@code to} inclusive, until the visitor returns false.
+         * Both revisions are packed: main and sub revision in one number.
          */
         void history(long from, long to, HistoryRowReader.HistoryVisitor visitor, Checksum checksum) {
             int found = Arrays.binarySearch(revisions, 0, count, from);

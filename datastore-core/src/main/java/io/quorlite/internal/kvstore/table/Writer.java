@@ -27,7 +27,7 @@ public final class Writer {
      */
     private static final long TRANSACTION_BYTES = 256 << 10;
 
-    /** The approximate size of a record, excluding its key and value. */
+    /** The approximate size of a database row in bytes, excluding its key and value. */
     private static final int RECORD_BYTES = 64;
 
     /**
@@ -185,8 +185,8 @@ public final class Writer {
 
     /**
      * Rolls back an SQLite transaction that turned out to be unnecessary, such as a defragmentation step that saved no
-     * space. The transaction must hold a single batch, without errors and without changes to the values of the
-     * {@code meta} table.
+     * space. The transaction must contain only the current batch of changes. That batch must not have failed, and must
+     * not have changed any value that is stored in the {@code meta} table.
      */
     public void rollback() {
         requireOpen();
@@ -277,8 +277,10 @@ public final class Writer {
 
     /**
      * Returns a hash of the stored content for comparison between members, or 0 while a compaction still has rows to
-     * delete. The hash is deliberately linear: a wrong row changes it by the same amount at every revision, so
-     * comparing more often adds no further chances of an accidental match.
+     * delete.
+     *
+     * <p>The hash is deliberately linear in the rows' checksums, so a wrong row shifts it by the same amount at every
+     * revision. A hash that differs because of that row therefore cannot match by chance in a later comparison.
      */
     public long contentHash() {
         return sweptRevision < compactRevision ? 0 : 31 * (31 * recordSum + records) + revision;

@@ -39,7 +39,10 @@ public final class MembershipRequestHandler {
      */
     private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(1);
 
-    /** The fraction of the leader's committed log that a learner needs for promotion; the same as in etcd. */
+    /**
+     * The fraction of the leader's committed log that a learner must have replicated before it can be promoted; the
+     * same as in etcd.
+     */
     private static final double READY_SHARE = 0.9;
 
     /**

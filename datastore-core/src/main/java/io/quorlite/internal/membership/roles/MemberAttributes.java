@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failureDomain the member's failure domain, such as a rack or zone; empty if unknown
  * @param weight of two candidates for a role, the one with the lower weight is preferred
- * @param label the member's role while it is not a voter: standby or spare
- * @param wish the role that an operator assigned (pinned); null if the role is chosen automatically
+ * @param label the member's role while it is not a voter: standby (a learner preferred for promotion) or spare (any
+ *     other learner)
+ * @param wish the role that an operator assigned; null if the role is chosen automatically
  * @param joining whether the member has not yet been assigned its first role
  * @param draining whether an operator wants the member to be neither a voter nor the leader
  * @param stopping whether the member is shutting down gracefully; cleared at its next start
@@ -44,8 +45,8 @@ public record MemberAttributes(
     }
 
     /**
-     * Returns a copy in which the member's role as a non-voter (standby or spare) is {@code newLabel}, and the member
-     * no longer counts as joining.
+     * Returns a copy that is no longer marked as joining and has the label {@code newLabel}. The label is the member's
+     * role while it is not a voter: standby (a learner preferred for promotion) or spare (any other learner).
      */
     public MemberAttributes labelled(Role newLabel) {
         return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping);
@@ -57,8 +58,8 @@ public record MemberAttributes(
     }
 
     /**
-     * Returns a copy in which {@code now} says whether an operator wants the member to be neither a voter nor the
-     * leader.
+     * Returns a copy with the draining flag set to {@code now}. The flag means that an operator wants the member to be
+     * neither a voter nor the leader.
      */
     public MemberAttributes draining(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, now, stopping);

@@ -3,8 +3,8 @@ package io.quorlite.internal.membership.roles;
 import io.quorlite.roles.Role;
 
 /**
- * A role change that {@link RolePlanner} has chosen. If {@code role} is a joining member's current role, the change
- * only marks that member as joined.
+ * A role change that {@link RolePlanner} has chosen. For a joining member, {@code role} may equal the member's current
+ * role; the change then only marks the member as joined.
  *
  * @param reason an explanation for logs and operators
  */

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Offline voters</b> remain voters until a replacement is available, so the reported state stays accurate.
  *   <li><b>Odd numbers.</b> Four voters tolerate no more failures than three and cost more, so the number is odd if
  *       there is a choice. The exception is a two-member cluster, in which both vote. One failure then stops writes,
- *       but every acknowledged write is on two disks, whereas a sole voter with a lagging learner would lose writes
- *       with its disk. A third member then needs only one step.
- *   <li><b>Stability.</b> A voter that only lags is not demoted. A better candidate displaces a voter only to balance
- *       failure domains or to follow an operator's pin, so that plans converge.
+ *       but every acknowledged write is on two disks. With a sole voter and a lagging learner, losing the voter's disk
+ *       would lose writes. Two voters also need only one promotion to become three.
+ *   <li><b>Stability.</b> A voter is not demoted just because it lags. A better candidate displaces a voter only to
+ *       balance failure domains or to follow a role that an operator has assigned. This ensures that role changes come
+ *       to an end.
  * </ul>
  *
  * <p>All members with an unknown failure domain count as one domain. The result is deterministic and independent of the
@@ -175,9 +176,9 @@ public final class RolePlanner {
 
     /**
      * Returns the promotion of {@code candidate}. If there are already {@link #VOTERS_MAX} voters, returns the demotion
-     * of {@code successorOf} instead, or null if that is null.
+     * of {@code replacedVoter} instead, or null if there is no voter to replace.
      *
-     * @param replacedVoter the voter that the candidate is to replace
+     * @param replacedVoter the voter that the candidate is to replace, or null
      */
     private @Nullable RoleChange promote(RoleMember candidate, @Nullable RoleMember replacedVoter, String reason) {
         if (voters.size() < VOTERS_MAX) {
@@ -297,8 +298,9 @@ public final class RolePlanner {
     }
 
     /**
-     * Returns a change that marks a joining member as joined in its current role, once it has caught up and is not
-     * needed in a higher role. Returns null if there is no such member.
+     * Returns a change that marks a joining member as joined and keeps its current role, or null if no member is ready
+     * for that. A joining member is ready if it is already a voter, or is online and caught up. Applies to members that
+     * are not needed in a higher role.
      */
     private @Nullable RoleChange firstRole() {
         return members.stream()
@@ -322,7 +324,7 @@ public final class RolePlanner {
         return !m.draining() && m.wish() != Role.SPARE;
     }
 
-    /** Returns whether the member is still joining, and is offline or lagging so that it cannot get a role yet. */
+    /** Returns whether the member is joining and cannot be given a role yet, because it is offline or lagging. */
     private static boolean isStillJoining(RoleMember m) {
         return m.joining() && !isHealthy(m);
     }

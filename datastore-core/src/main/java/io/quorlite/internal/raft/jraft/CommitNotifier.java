@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommitNotifier implements ReplicationListener {
     private final long selfId;
     private volatile @Nullable ReplicatorGroup replicators;
-    /** The configuration from which {@link #peers} was built. Apply thread only. */
+    /** The Raft configuration from which {@link #peers}, the members to notify, was built. Apply thread only. */
     private @Nullable Configuration notified;
 
     private volatile List<Peer> peers = List.of();

@@ -83,9 +83,12 @@ public final class ElectionBackoff {
     }
 
     /**
-     * Returns the election timeout for SOFAJRaft to use, in milliseconds: how long a follower waits for an unresponsive
-     * leader before it requests or grants pre-votes. The timeout is not extended on the leader, which uses it as the
-     * deadline of a leadership transfer, or if no leader is known.
+     * Returns the election timeout for SOFAJRaft to use, in milliseconds. A follower waits this long for an
+     * unresponsive leader before it requests or grants pre-votes.
+     *
+     * <p>The result is 0 if the leader is known to be dead, and a multiple of {@code electionMillis} on a follower with
+     * a known leader. Otherwise it is {@code electionMillis}; the leader uses that value as the deadline of a
+     * leadership transfer.
      */
     int effectiveElectionMillis(int electionMillis) {
         if (leaderGone) {

@@ -12,8 +12,8 @@ public interface InstallGate {
     InstallGate OPEN = (request, pending) -> pending.install(() -> {});
 
     /**
-     * Receives a leader's InstallSnapshot request, which waits until a method of {@code turn} is called. Called on the
-     * network event loop; must not block.
+     * Receives a leader's InstallSnapshot request. The request is held until a method of {@code pending} is called.
+     * Called on the network event loop; must not block.
      */
     void requested(InstallSnapshotRequest request, PendingInstall pending);
 
@@ -23,8 +23,9 @@ public interface InstallGate {
      */
     interface PendingInstall {
         /**
-         * Passes the InstallSnapshot request to SOFAJRaft. {@code over} runs when SOFAJRaft responds, and must not
-         * block.
+         * Passes the InstallSnapshot request to SOFAJRaft.
+         *
+         * @param finished runs when SOFAJRaft responds; must not block
          */
         void install(Runnable finished);
 

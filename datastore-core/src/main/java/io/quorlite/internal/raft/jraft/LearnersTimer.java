@@ -6,12 +6,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Starts the election timer of a node that starts as a learner. SOFAJRaft leaves that timer off, even after a
- * promotion, until the node follows a new leader. If the promoted node has the longest log, no other member can win,
- * and the cluster would stay without a leader.
+ * Starts the election timer of a node that starts as a learner. SOFAJRaft leaves that timer off until the node follows
+ * a new leader, even if the node is promoted. The promoted node then never becomes a candidate. If it also has the
+ * longest log, no other member can win, and the cluster stays without a leader.
  *
  * <p>The running timer is harmless on a learner, which notices a lost leader but requests no votes. A newly joined
- * learner already has it running.
+ * learner already has the timer running.
  */
 final class LearnersTimer {
     private static final VarHandle ELECTION_TIMER = electionTimer();

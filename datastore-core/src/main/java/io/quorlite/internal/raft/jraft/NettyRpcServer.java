@@ -119,8 +119,9 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     /**
-     * Makes the server reject the leader's log entries while {@code room} returns false, which means that the disk is
-     * full. {@code room} is called on the event loop.
+     * Makes the server reject the leader's log entries while this member's disk is full.
+     *
+     * @param hasFreeSpace returns false while the disk is full; called on the event loop
      */
     public void acceptEntriesWhile(BooleanSupplier hasFreeSpace) {
         this.hasFreeSpace = hasFreeSpace;

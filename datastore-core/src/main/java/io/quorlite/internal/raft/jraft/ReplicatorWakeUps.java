@@ -18,14 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A replacement for SOFAJRaft's thread pool that runs one kind of task directly on the network event loop: notifying a
- * leader's replicators of new log entries. SOFAJRaft would wake a pool thread for each follower and append, which would
- * then wake the loop; this saves one of the two wake-ups. All other tasks still go to SOFAJRaft's pool. Thread-safe.
+ * leader's replicators of new log entries. For each follower and each append, SOFAJRaft would wake a pool thread, which
+ * would then wake the event loop. This class saves the first of those wake-ups. All other tasks still go to SOFAJRaft's
+ * pool. Thread-safe.
  *
- * <p>Several members in one process can share this pool, so the calling thread determines the event loop: the thread is
- * either a transport's event loop itself, or was created by SOFAJRaft while that transport's member started.
+ * <p>Several members in one process can share this pool, so the event loop is chosen by the calling thread. A
+ * transport's event loop uses itself. A thread that SOFAJRaft created while starting a member uses the event loop of
+ * that member's transport.
  */
 final class ReplicatorWakeUps extends ThreadPoolExecutor {
-    /** The class name prefix of the log manager's tasks, which notify replicators of new entries or of a stop. */
+    /**
+     * The class name prefix of the tasks that SOFAJRaft's log manager submits. These tasks tell replicators that new
+     * entries are available or that the log manager has stopped.
+     */
     static final String OF_LOG_MANAGER = LogManager.class.getPackageName() + ".impl.LogManagerImpl";
 
     private static final InheritableThreadLocal<@Nullable EventExecutor> MEMBERS_LOOP = new InheritableThreadLocal<>();

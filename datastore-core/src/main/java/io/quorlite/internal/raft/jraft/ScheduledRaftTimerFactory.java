@@ -35,8 +35,9 @@ public final class ScheduledRaftTimerFactory implements RaftTimerFactory {
     private record Starting(ElectionBackoff backoff, UnaryOperator<Timer> timers) {}
 
     /**
-     * Runs {@code init} to start a node whose election timers back off according to {@code patience}. SOFAJRaft shares
-     * this factory among all nodes of a process, but creates a node's timers on the thread that starts the node.
+     * Runs {@code init} to start a node whose election timers follow {@code backoff}. The settings reach the timers
+     * through a thread-local variable: SOFAJRaft shares this factory among all nodes of a process, but creates a node's
+     * timers on the thread that starts the node.
      *
      * @param timers wraps the election, vote and step-down timers
      */

@@ -26,8 +26,8 @@ public interface VotingPolicy {
 
     /**
      * Returns whether this member is the leader, in which case it must deny pre-votes. SOFAJRaft's own check is not
-     * enough: it lets a leader grant them if one follower's last response is old, as it is while that follower
-     * restarts. A leader that really loses its quorum steps down anyway.
+     * enough: it lets a leader grant pre-votes if one follower has not responded recently, for example while that
+     * follower restarts. Denying them is safe, because a leader that really loses its quorum steps down anyway.
      */
     default boolean leads() {
         return false;

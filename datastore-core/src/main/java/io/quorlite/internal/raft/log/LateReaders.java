@@ -15,23 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for threads that may be about to read Raft log entries that are being dropped (late readers). SOFAJRaft's log
- * manager checks an index against the log's bounds under its lock, but reads the store after releasing that lock. An
- * entry that is gone by then is treated as corruption and stops the node. The bounds move before the store is told to
- * drop entries, so any late reader is already inside the manager's {@code getEntry} or {@code getTerm}. This class
- * finds such threads by their stack traces.
+ * Waits for late readers: threads that may still read Raft log entries that are being dropped. SOFAJRaft's log manager
+ * checks an index against the log's bounds under its lock, but reads the log store after releasing that lock. If the
+ * entry is gone by then, SOFAJRaft assumes corruption and stops the node. The manager updates the bounds before it
+ * tells the store to drop entries, so any late reader is already inside the manager's {@code getEntry} or
+ * {@code getTerm}. This class finds such threads by their stack traces.
  *
- * <p>A late reader can block only on the log's own lock, so a large process needs to inspect only a few threads. Stacks
- * are sampled once per compaction, which happens every few thousand entries, and again only while a reader is late. Any
- * thread may call {@link #readFinished}; the other methods must not be called concurrently.
+ * <p>A late reader can block only on the log's own lock, so in a process with many threads, the stacks of most can be
+ * skipped. Stacks are sampled once per compaction, which happens every few thousand entries. They are sampled again
+ * only while a late reader remains. Any thread may call {@link #readFinished}; the other methods must not be called
+ * concurrently.
  */
 final class LateReaders {
     private static final Logger log = LoggerFactory.getLogger(LateReaders.class);
     private static final String MANAGER = LogManagerImpl.class.getName();
     private static final Set<String> READ_METHODS = Set.of("getEntry", "getTerm");
     /**
-     * The number of threads in the process up to which the stacks of all are searched for log reads in progress. Above
-     * it only runnable threads are searched, which misses a reader that is blocked in a wrapper of this log.
+     * The largest thread count at which the stacks of all threads are searched for log reads in progress. In a process
+     * with more threads, only runnable threads are searched. That search misses a reader that is blocked in code that
+     * wraps the log store.
      */
     private static final int FEW_THREADS = 100;
     /**
@@ -42,8 +44,9 @@ final class LateReaders {
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
     /**
-     * How long a log compaction waits for reads in progress. After that it is skipped, and a later compaction drops the
-     * entries; {@link #COMPACTION_DELAY_NANOS_MAX} limits that delay.
+     * How long a log compaction waits for reads in progress. If the reads take longer, the compaction is skipped and a
+     * later one drops the entries. Once compactions have been skipped for {@link #COMPACTION_DELAY_NANOS_MAX}, the next
+     * one runs anyway.
      */
     private static final long COMPACTION_WAIT_MILLIS_MAX = 10;
 
@@ -98,8 +101,8 @@ final class LateReaders {
     }
 
     /**
-     * Waits for log reads in progress before a truncation or reset, which cannot be deferred. Gives up after 10
-     * seconds.
+     * Waits for log reads in progress before the log is truncated or reset. Unlike a compaction, those operations
+     * cannot be deferred, so this method returns after 10 seconds even if a read is still running.
      */
     void awaitLast() {
         if (!awaitReadsFinished(TRUNCATION_WAIT_MILLIS_MAX)) {

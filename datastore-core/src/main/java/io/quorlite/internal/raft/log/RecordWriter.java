@@ -94,7 +94,7 @@ final class RecordWriter {
         return next;
     }
 
-    /** Writes the buffer so that it ends at {@code end}. */
+    /** Writes the buffered bytes to the file. {@code end} is the file offset just after the last of those bytes. */
     private void flush(DiskFile file, long end) throws IOException {
         buffer.flip();
         if (buffer.hasRemaining()) {

@@ -16,9 +16,9 @@ import java.util.zip.CRC32C;
  * One file of the Raft log: a {@link SegmentHeader}, contiguous records, at most one marker that says the records are
  * synced, and then preallocated zeros.
  *
- * <p>The log's lock guards the record offsets and the end. Only one thread appends at a time. A second thread
- * preallocates zeros: it writes only after the offset {@link #allocated}, and the appender only before it. Moving that
- * offset requires the {@link #allocation} lock.
+ * <p>The log's lock guards the offsets of the records and the offset at which they end. Only one thread appends at a
+ * time. A second thread preallocates zeros. The offset {@link #allocated} separates the two: the appending thread
+ * writes before it, and the preallocating thread after it. Changing that offset requires the {@link #allocation} lock.
  */
 final class Segment implements Closeable {
     private static final String SUFFIX = ".segment";
@@ -230,8 +230,8 @@ final class Segment implements Closeable {
     }
 
     /**
-     * Extends the preallocated part of the file to at least {@code needed} bytes before an append. Only the part after
-     * {@code needed} is zeroed, because the append fills the rest.
+     * Extends the preallocated part of the file to at least {@code needed} bytes before an append. Writes zeros only
+     * after the offset {@code needed}, because the append itself writes the bytes before that offset.
      */
     private void allocate(long needed) throws IOException {
         if (needed <= allocated) {

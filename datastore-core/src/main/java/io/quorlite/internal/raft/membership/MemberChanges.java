@@ -34,8 +34,8 @@ public final class MemberChanges {
     private static final long REACH_MILLIS_MAX = 2_000;
     private static final long CATCH_UP_MILLIS_MAX = 5_000;
     /**
-     * How long a membership change waits for a majority of the new voters to respond. A leader tolerates connected but
-     * unresponsive members for the same time.
+     * How long a membership change waits for a majority of the voters in the new configuration to respond. This equals
+     * the time for which a leader tolerates members that are connected but unresponsive.
      */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
 
@@ -160,9 +160,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Finishes membership changes that a leader change interrupted. A promotion or demotion briefly takes a member out
-     * of the Raft configuration; such a member is added back as a learner. A member whose removal had begun is marked
-     * as removed.
+     * Finishes membership changes that were interrupted by a change of leader. A promotion or demotion briefly takes a
+     * member out of the Raft configuration; a member left outside is added back as a learner. A member whose removal
+     * had begun is marked as removed.
      */
     private void finishInterruptedChanges() {
         engine.endEndlessLease();

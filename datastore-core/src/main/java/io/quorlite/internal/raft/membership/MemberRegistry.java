@@ -98,8 +98,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * Creates a log entry that lists all known members plus the joining member {@code newcomer}, which learns the other
-     * members' addresses from it.
+     * Creates a log entry that lists all known members plus {@code joiningMember}. The joining member learns the other
+     * members' addresses from this entry.
      */
     public synchronized byte[] entryWith(Member joiningMember) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
@@ -116,8 +116,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * Creates a log entry that changes a member's state. It omits the address, because the member may have announced a
-     * newer one.
+     * Creates a log entry that changes a member's lifecycle state. The entry omits the member's address, so that it
+     * cannot overwrite a newer address that the member has announced.
      */
     public synchronized byte[] entryOf(long id, MembershipState state) {
         Member found = member(id, false);
@@ -169,7 +169,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * Returns whether the member was removed, according to the log or to a peer, so that no connection to it is needed.
+     * Returns whether the member was removed from the cluster, so that no connection to it is needed. A removal counts
+     * if it is known from the Raft log or was reported by a peer.
      */
     public synchronized boolean isGone(long id) {
         return removed(id) || reportedRemoved.contains(id);

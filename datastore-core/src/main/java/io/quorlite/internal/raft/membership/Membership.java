@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster's membership as of this member's applied index. Written by the apply thread; read by any thread.
  *
- * <p>SOFAJRaft reports configurations to the state machine only for joint stages, and without learners. The
- * configuration is therefore read from the log.
+ * <p>The Raft configuration is read from the log, because SOFAJRaft's reports to the state machine are incomplete: they
+ * cover only changes that go through joint consensus, and they omit learners.
  */
 public final class Membership {
     private final long selfId;
@@ -161,8 +161,8 @@ public final class Membership {
     }
 
     /**
-     * Loads the Raft configuration after the log has been opened: the one in effect at the applied index, or the log's
-     * newest if it has none up to that index.
+     * Loads the Raft configuration after the log has been opened. Uses the configuration in effect at the applied
+     * index. If the log has no configuration up to that index, uses the log's newest configuration.
      */
     private void opened() {
         LoggedConfiguration now = log.configurationAt(replica.appliedIndex());
@@ -213,7 +213,10 @@ public final class Membership {
         }
     }
 
-    /** Updates the set of peers to stay connected to. Synchronized, so that the last caller sees the newest state. */
+    /**
+     * Updates the set of peers to stay connected to. Synchronized, so that concurrent calls cannot overwrite a newer
+     * set with an older one.
+     */
     private synchronized void connect() {
         if (transport != null) {
             List<Long> kept = new ArrayList<>();
@@ -232,8 +235,8 @@ public final class Membership {
     }
 
     /**
-     * Returns the members of a configuration. A member that was taken out temporarily for a promotion or demotion is
-     * included as a learner.
+     * Returns the members of a configuration. Also includes, as a learner, any member that is temporarily outside the
+     * Raft configuration while it is being promoted or demoted.
      */
     private List<Member> membersOf(Configuration configuration) {
         List<Member> all = new ArrayList<>();

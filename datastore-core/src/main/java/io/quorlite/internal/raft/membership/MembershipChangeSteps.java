@@ -94,8 +94,8 @@ final class MembershipChangeSteps {
     }
 
     /**
-     * Waits up to {@code millis} for the condition {@code level} to hold, and returns false on timeout. First proposes
-     * an empty log entry, so that followers respond and SOFAJRaft rechecks their progress.
+     * Waits up to {@code millis} for {@code condition} to hold, and returns false on timeout. First proposes an empty
+     * log entry, so that followers respond and SOFAJRaft rechecks their progress.
      */
     boolean await(long millis, BooleanSupplier condition) throws InterruptedException {
         proposeEmptyEntry();

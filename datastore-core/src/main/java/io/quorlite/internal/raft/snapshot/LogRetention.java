@@ -4,11 +4,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delays Raft log compaction while a follower that is connected or receiving a snapshot has not reached the index of
- * the last Raft snapshot. Otherwise that follower would need another snapshot, and under load it would never catch up.
- * The delay is limited by entries, bytes, time and free disk space; at a limit the log is compacted and retention
- * starts again. SOFAJRaft compacts only up to the previous snapshot, so the log can grow to twice the limits. Confined
- * to the apply thread.
+ * Delays Raft log compaction while a follower has not reached the index of the last Raft snapshot, provided that the
+ * follower is connected or is receiving a snapshot. Without the delay that follower would need another snapshot, and
+ * under load it would never catch up. Confined to the apply thread.
+ *
+ * <p>The delay is limited by entries, bytes, time and free disk space. When a limit is reached, a new Raft snapshot is
+ * taken, the log is compacted, and the limits apply afresh. SOFAJRaft keeps the entries since the snapshot before the
+ * newest, so the log can grow to twice the limits.
  */
 public final class LogRetention {
     /**
@@ -47,8 +49,8 @@ public final class LogRetention {
     }
 
     /**
-     * Returns whether another member, connected or not, still needs log entries at or before the index {@code record}.
-     * May be called from any thread.
+     * Returns whether another member, connected or not, still needs log entries at or before {@code snapshotIndex}. May
+     * be called from any thread.
      */
     boolean isNeeded(long snapshotIndex) {
         return members.needs(snapshotIndex, true);

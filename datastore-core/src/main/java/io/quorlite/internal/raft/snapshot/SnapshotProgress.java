@@ -25,8 +25,8 @@ public record SnapshotProgress(long bytes, long totalBytes) {
     }
 
     /**
-     * Returns the total snapshot size that a running download wrote to the staging directory. Returns 0 if the download
-     * is complete or is just writing that value.
+     * Returns the total snapshot size that a running download has recorded in a file in the staging directory. Returns
+     * 0 if that file is missing, as it is after the download, or is still being written.
      */
     private static long announced(Path staging) throws IOException {
         try {

@@ -77,8 +77,11 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
     }
 
     /**
-     * Downloads a snapshot from {@code offered} that contains {@code leastIndex} and passes it to {@code installation},
-     * regardless of the local applied index.
+     * Downloads a snapshot and passes it to {@code installation}, even if this member has already applied the
+     * snapshot's entries.
+     *
+     * @param offered identifies the member to download from
+     * @param leastIndex the log index that the snapshot must include
      */
     public CompletableFuture<Void> fetch(SnapshotUri offered, long leastIndex, Installation installation) {
         LocalInstall pendingInstall = new LocalInstall(installation);
@@ -187,7 +190,9 @@ public final class SnapshotReceiver implements InstallGate, SnapshotStore.Downlo
         proceed();
     }
 
-    /** A snapshot installation that this member requested itself, which bypasses SOFAJRaft. */
+    /**
+     * A snapshot installation that this member, rather than the leader, requested. The installation bypasses SOFAJRaft.
+     */
     private final class LocalInstall implements PendingInstall {
         private final Installation installation;
         final CompletableFuture<Void> done = new CompletableFuture<>();
