@@ -23,10 +23,11 @@ final class CommitGroupCounts {
     private long changes;
 
     /**
-     * Loads the SQL databases and their commit group counts from the system records.
+     * Loads the SQL databases and their numbers of commit groups (batches of SQL transactions) from the system records
+     * (replicated cluster metadata).
      *
-     * @param records the in-memory system records; this constructor removes the count records from them, because those
-     *     change with every SQL commit and no other reader needs them
+     * @param records the in-memory system records. This constructor removes the records that hold the counts, because
+     *     those change with every SQL commit and no other reader needs them
      */
     CommitGroupCounts(SystemStore store, SystemTable records, StateHash hash) {
         this.store = store;
@@ -45,7 +46,7 @@ final class CommitGroupCounts {
         records.publish();
     }
 
-    /** Returns the number of commit groups of each database, by id. */
+    /** Returns the number of commit groups (batches of SQL transactions) of each database, by id. */
     SortedMap<Long, Long> counts() {
         return new TreeMap<>(counts);
     }

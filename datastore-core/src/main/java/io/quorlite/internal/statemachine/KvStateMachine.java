@@ -24,9 +24,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine: applies committed commands to the key space, the leases and the system records. It is
- * deterministic and uses no clock or randomness, so replicas that apply the same commands to the same state get the
- * same outcomes, rows and hash.
+ * The replicated state machine: applies committed commands to the key space, the leases and the system records
+ * (replicated cluster metadata). It is deterministic and uses no clock or randomness, so replicas that apply the same
+ * commands to the same state get the same outcomes, rows and hash.
  *
  * <p>Not thread-safe: only the apply thread may use it, except for {@link #leases()}, {@link #auth()} and the read
  * methods of {@link #records()}. All storage writes of one {@link #apply} call must become durable atomically.
@@ -68,7 +68,7 @@ public final class KvStateMachine {
      *
      * @param leases the leases in {@code leaseStore}, with their attached keys
      * @param records the records in {@code recordStore}
-     * @param stateHash the running hash stored with that state; 0 for an empty store
+     * @param stateHash the cumulative hash of all changes applied to the stored state; 0 for an empty store
      */
     public static KvStateMachine over(
             KeySpace keys,
@@ -163,7 +163,10 @@ public final class KvStateMachine {
         return restore.staging();
     }
 
-    /** Returns the number of commit groups of each SQL database, by database id. Apply thread only. */
+    /**
+     * Returns the number of commit groups (batches of SQL transactions) of each SQL database, by database id. Apply
+     * thread only.
+     */
     public SortedMap<Long, Long> commitGroupCounts() {
         return commitGroups.counts();
     }
@@ -173,7 +176,10 @@ public final class KvStateMachine {
         return commitGroups.changes();
     }
 
-    /** Returns the running hash of everything applied so far, which must be stored with the state. */
+    /**
+     * Returns the cumulative hash of all changes applied so far, which members compare to detect divergence. It must be
+     * stored with the state.
+     */
     public long stateHash() {
         return hash.value();
     }

@@ -3,8 +3,8 @@ package io.quorlite.internal.statemachine;
 import io.quorlite.internal.lease.Lease;
 
 /**
- * The storage interface for leases, which are written in the same database transaction as the history. Writer thread
- * only.
+ * The storage interface for leases, which are written in the same database transaction as the key-value history. Writer
+ * thread only.
  */
 public interface LeaseStore {
     /** Inserts or replaces the row of a lease. */

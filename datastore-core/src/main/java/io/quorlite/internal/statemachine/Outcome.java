@@ -30,7 +30,7 @@ public sealed interface Outcome
                 Outcome.Denied,
                 Outcome.Refused {
 
-    /** Returns the key changes in revision order, without previous versions. */
+    /** Returns the key changes in revision order, without the keys' previous values. */
     default List<KeyEvent> events() {
         return List.of();
     }
@@ -69,7 +69,7 @@ public sealed interface Outcome
     record Compacted(long compactRevision, long revision) implements Outcome {}
 
     /**
-     * A transaction on system records was evaluated.
+     * A transaction on system records (replicated cluster metadata) was evaluated.
      *
      * @param applied whether its conditions held; if not, nothing was changed
      */
@@ -85,7 +85,7 @@ public sealed interface Outcome
 
     /**
      * The outcome of the last step of an online restore: the uploaded backup will replace all keys and leases after the
-     * remaining commands of this log entry.
+     * remaining commands of this log entry have been applied.
      *
      * @param revision the store's revision after the restore
      */

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreSteps {
     /**
-     * The minimum amount by which the revision after an online restore must exceed the current revision. The margin is
-     * needed because commands that follow the restore's last step in the same log entry still raise the old revision.
+     * The minimum amount by which the revision after an online restore must exceed the current revision. Other commands
+     * may follow the restore's last step in the same log entry. They still run on the old data and raise its revision,
+     * which must stay below the new one.
      */
     private static final long REVISIONS_LEFT_MIN = 1 << 20;
 

@@ -27,8 +27,8 @@ public record Staging(long id, long bytes, long staged, long hash, long revision
     }
 
     /**
-     * Returns a copy that records the decision to replace the store's data with the uploaded backup, and to continue at
-     * {@code newRevision}.
+     * Returns a copy of this restore progress that records the decision to replace the store's data with the uploaded
+     * backup, and to continue at {@code newRevision}.
      */
     Staging markedForLoading(long newRevision) {
         return new Staging(id, bytes, staged, hash, newRevision);

@@ -116,7 +116,10 @@ final class StateHash {
         value = chained(value, crc.getValue());
     }
 
-    /** Combines the running hash with a change's checksum, using the SplitMix64 finalizer (Steele, Lea, Flood 2014). */
+    /**
+     * Combines the cumulative hash {@code value} with a change's checksum, using the SplitMix64 finalizer (Steele, Lea,
+     * Flood 2014).
+     */
     static long chained(long value, long checksum) {
         long z = (value ^ checksum) + 0x9e3779b97f4a7c15L;
         z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -112,7 +112,7 @@ public final class SnapshotSender {
     }
 
     /**
-     * Unregisters {@code member} as a reader of all snapshots except {@code copy}, and deletes those that become
+     * Unregisters {@code member} as a reader of all snapshots except {@code snapshot}, and deletes those that become
      * unused. A member downloads one snapshot at a time.
      */
     private void releaseOtherSnapshots(long member, Snapshot snapshot) {

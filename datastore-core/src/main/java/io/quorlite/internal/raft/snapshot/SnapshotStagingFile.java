@@ -12,18 +12,15 @@ import java.util.BitSet;
 
 /**
  * The staging file into which snapshots are downloaded. Content left by an earlier attempt is reused: a download of the
- * same snapshot resumes, and for another snapshot or after a restart the blocks are compared by hash. Not thread-safe.
- * Only tests extend this class.
+ * same snapshot resumes. For another snapshot, or after a restart, the file's blocks are compared with the sender's by
+ * hash, and only those that differ are downloaded. Not thread-safe. Only tests extend this class.
  */
 public class SnapshotStagingFile {
     public static final String NAME = "received";
     /** The name of the file that holds the snapshot's expected size, in decimal, while the download is incomplete. */
     static final String LENGTH = "received.length";
 
-    /**
-     * The divisor for the disk space that must remain free after a snapshot download: at least 1/{@code FREE_SHARE} of
-     * the snapshot's size.
-     */
+    /** After a snapshot download, at least 1/{@code FREE_SHARE} of the snapshot's size must remain free on the disk. */
     private static final int FREE_SHARE = 16;
 
     private final Path staging;

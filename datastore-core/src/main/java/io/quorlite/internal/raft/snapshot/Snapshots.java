@@ -23,9 +23,9 @@ import java.util.function.Consumer;
  * {@code worker} and never on the apply thread, and then writing the snapshot's metadata (the snapshot record).
  *
  * <p>SOFAJRaft compacts the log up to the <em>previous</em> snapshot, so the log always keeps the entries between two
- * snapshots. They are therefore at least as far apart as the log tail that followers may need, unless that tail exceeds
- * {@link #INTERVAL_SEGMENTS} log segments. A {@link LogRetention} delays a snapshot while a follower needs the entries
- * that it would drop.
+ * snapshots. To keep enough entries for lagging followers, snapshots are at least {@code logTailEntries} entries apart,
+ * unless {@link #INTERVAL_SEGMENTS} log segments' worth of data is applied sooner. A {@link LogRetention} delays a
+ * snapshot while a follower needs the entries that the resulting compaction would drop.
  */
 public final class Snapshots {
     private static final int INTERVAL_SEGMENTS = 4;
@@ -48,8 +48,9 @@ public final class Snapshots {
     private long newestRecord; // the newest snapshot's index; this field and the next belong to the apply thread
     private long bytesSince;
     /**
-     * Set while a Raft snapshot or a log compaction is in progress. Two snapshots in quick succession would drop the
-     * recent entries that are kept for lagging followers.
+     * Set while a Raft snapshot or a log compaction is in progress, so that no second one starts. Each snapshot
+     * compacts the log up to the previous one, so two in quick succession would drop the recent entries that are kept
+     * for lagging followers.
      */
     private final AtomicBoolean saving = new AtomicBoolean();
 
@@ -106,7 +107,7 @@ public final class Snapshots {
     }
 
     /**
-     * Asks SOFAJRaft to take a snapshot, unless one has already been taken after the snapshot at the log index
+     * Asks SOFAJRaft to take a snapshot, but only if the newest snapshot is still the one at the log index
      * {@code record}.
      */
     private void saveAfter(long record) {
@@ -204,8 +205,9 @@ public final class Snapshots {
     }
 
     /**
-     * Compacts the log up to the newest Raft snapshot instead of the previous one. SOFAJRaft does that if a snapshot is
-     * requested when there are no new entries.
+     * Compacts the log up to the newest Raft snapshot. SOFAJRaft normally compacts only up to the previous snapshot,
+     * but goes up to the newest one if a snapshot is requested while there are no new entries. This method makes such a
+     * request.
      */
     private void compactToRecord(CompletableFuture<Void> done) {
         long record = store.lastIndex();

@@ -46,8 +46,8 @@ public final class FatalFailures {
     }
 
     /**
-     * Marks startup as finished. From now on, a fatal error is passed to {@code engine}, which must not block, and to
-     * the state machine. Earlier errors are thrown by the startup code instead.
+     * Marks startup as finished. From now on, a fatal error is passed to the callback {@code engine}, which must not
+     * block, and to the state machine. Earlier errors are thrown by the startup code instead.
      */
     public void started(Consumer<Throwable> engine) {
         afterStart = engine;

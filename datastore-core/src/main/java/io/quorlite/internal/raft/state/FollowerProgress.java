@@ -88,8 +88,8 @@ public final class FollowerProgress {
      * Returns whether a follower that responded within the last minute has a match index below {@code index}. Returns
      * false if this member is not the leader.
      *
-     * @param includeDisconnected whether disconnected followers count; if false, they count only if they were sent a snapshot in this
-     *     term
+     * @param includeDisconnected whether all disconnected followers count; if false, a disconnected follower counts
+     *     only if it was sent a snapshot in this term
      */
     public boolean anyBehind(List<Member> members, long index, boolean includeDisconnected) {
         Leadership.View view = leadership.view();

@@ -51,8 +51,8 @@ public final class ObservedLogStorage implements LogStorage {
      *
      * @param durableIndex the index up to which the database has durably applied the log
      * @param appliedIndex the database's applied index at startup
-     * @param completeIndex the index after which entries must still be replayed, which may be below
-     *     {@code appliedIndex}
+     * @param completeIndex the index after which entries must still be replayed; below {@code appliedIndex} if an SQL
+     *     database lags behind the key-value store
      */
     public ObservedLogStorage(LogStorage log, long durableIndex, long appliedIndex, long completeIndex) {
         this.log = log;
@@ -72,9 +72,9 @@ public final class ObservedLogStorage implements LogStorage {
     }
 
     /**
-     * Makes this log omit the data of entries that were applied before startup, if the calling thread reads them. The
-     * caller must be the apply thread. SOFAJRaft replays those entries one by one at startup, and this avoids reading
-     * them from disk.
+     * Makes this log return entries that were applied before startup without their data, but only to the calling
+     * thread, which must be the apply thread. SOFAJRaft replays those entries one by one at startup, and this avoids
+     * reading them from disk.
      */
     public void skipApplied() {
         if (skipping == null) {

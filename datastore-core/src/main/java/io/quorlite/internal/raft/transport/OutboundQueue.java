@@ -52,8 +52,8 @@ final class OutboundQueue {
     }
 
     /**
-     * Reserves queue capacity for a short frame, which may exceed the queue's normal limit so that long frames cannot
-     * block it. Returns false if even that capacity is used up.
+     * Reserves queue capacity for a short frame. Short frames may use an extra allowance beyond the queue's normal
+     * limit, so that long frames cannot block them. Returns false if that allowance is used up too.
      */
     boolean reserveShort(int frameBytes) {
         return reserve(frameBytes, bytesMax + SHORT_FRAMES_BYTES);

@@ -122,8 +122,8 @@ public final class PeerTls {
     }
 
     /**
-     * Returns whether the peer aborted the TLS handshake. Its close alert is then unencrypted, because it has no keys
-     * yet, and JDK 17 reports that as a truncated encrypted record.
+     * Returns whether the peer aborted the TLS handshake. Such a peer has no session keys yet, so it sends its close
+     * alert unencrypted. JDK 17 reports that alert as a truncated encrypted record.
      */
     static boolean isAbortedByPeer(Throwable problem) {
         String text = describe(problem);

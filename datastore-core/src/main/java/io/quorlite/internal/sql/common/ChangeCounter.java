@@ -26,8 +26,8 @@ public final class ChangeCounter {
     private final AtomicLong schemas = new AtomicLong();
 
     /**
-     * Returns whether a commit group may change the schema, judging by each statement's first keyword. There are no
-     * false negatives.
+     * Returns whether a commit group (a batch of SQL transactions) may change the schema, judging by each statement's
+     * first keyword. There are no false negatives.
      */
     public static boolean mayChangeSchema(CommitGroup group) {
         String before = "";

@@ -9,7 +9,7 @@ import java.sql.Statement;
 
 /**
  * The internal table in each SQL database that stores its {@link CommitGroupPosition}: the last applied log entry and
- * the running hash of all results. Its prepared statements close with the connection.
+ * the cumulative hash of all statement results. Its prepared statements close with the connection.
  */
 public final class CommitGroupTable {
     /** The name of the internal table. Clients may not use table or other object names that start with this string. */

@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.common;
 
 /**
- * A mismatch between this member's and the leader's result hashes for a commit group.
+ * A mismatch between this member's and the leader's result hashes for a commit group (a batch of SQL transactions).
  *
  * @param sequence the sequence number of the commit group
  * @param term the term of its log entry

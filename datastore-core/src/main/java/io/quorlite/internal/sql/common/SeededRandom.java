@@ -22,8 +22,8 @@ public final class SeededRandom {
     }
 
     /**
-     * Returns the generator for a read-only statement in a transaction. Such statements run only on one member, so they
-     * must not share a sequence with the replicated write statements.
+     * Returns the generator for a read-only statement in a transaction. Such a statement runs on only one member, so
+     * its random numbers come from a different sequence than those of the replicated write statements.
      */
     public static SeededRandom ofQuery(long seed, int ordinal) {
         return ofStatement(~seed, ordinal);

@@ -23,7 +23,7 @@ public final class SqlFailure extends Exception {
         OUTCOME_UNKNOWN,
         /**
          * An internal signal that the transaction defers constraints, and must be restarted as the only transaction of
-         * a new commit group. Clients never see it.
+         * a new commit group (a batch of SQL transactions). Clients never see it.
          */
         ALONE,
         /** The statement was cancelled or timed out. Its transaction remains open. */

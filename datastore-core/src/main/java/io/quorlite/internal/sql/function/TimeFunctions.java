@@ -45,7 +45,7 @@ final class TimeFunctions {
 
     /**
      * Evaluates {@code CURRENT_TIMESTAMP}, {@code CURRENT_DATE} or {@code CURRENT_TIME} at the statement's timestamp.
-     * Needs no check for use in an index, because SQLite itself rejects that.
+     * This method need not reject their use in an index, because SQLite already does.
      */
     @Nullable Object current(TimeFunction function) throws SQLException {
         return sqlite.call(function.sqlName(), text());

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 /** Proposes commit groups (SQL transactions that share one log entry) to the Raft log. Thread-safe. */
 public final class CommitGroupProposer implements CommitGroupLog {
     /**
-     * The delay before proposing a commit group again, if its outcome is unknown and the previous retry failed with an
-     * overload or a timeout.
+     * The delay before proposing a commit group (a batch of SQL transactions) again, if its outcome is unknown and the
+     * previous retry failed with an overload or a timeout.
      */
     private static final long RETRY_MILLIS = 1_000;
 
@@ -24,8 +24,8 @@ public final class CommitGroupProposer implements CommitGroupLog {
     private final ScheduledExecutorService timer;
 
     /**
-     * @param threads runs the rollback of failed commit groups, which is too slow for the Raft and timer threads that
-     *     complete proposals
+     * @param threads runs the rollback of failed commit groups (batches of SQL transactions), which is too slow for the
+     *     Raft and timer threads that complete proposals
      * @param timer schedules retries
      */
     public CommitGroupProposer(Proposer proposer, Executor threads, ScheduledExecutorService timer) {

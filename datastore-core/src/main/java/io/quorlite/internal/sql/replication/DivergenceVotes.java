@@ -42,8 +42,9 @@ public final class DivergenceVotes {
     private static final String VOTE_PREFIX = "sql-result/";
 
     /**
-     * The number of polls for which a member keeps its vote request in the system records after its own replica is
-     * usable again, so that a leader that lost the vote has time to see the result.
+     * The number of polls for which a member keeps its request for a divergence vote after its own replica is usable
+     * again. The request is a system record (replicated cluster metadata). The delay gives a leader that lost the vote
+     * time to see the result.
      */
     private static final int SETTLED_POLLS = 30;
 
@@ -90,7 +91,8 @@ public final class DivergenceVotes {
 
     /**
      * Advances the votes on diverged SQL databases: requests a vote if this member's result hash differs from the
-     * leader's, votes on other members' requests, and deletes the system records of finished votes. Does not block.
+     * leader's, votes on other members' requests, and deletes the system records (replicated cluster metadata) that
+     * store finished votes. Does not block.
      */
     void poll() {
         long self = replication.status().memberId();

@@ -182,10 +182,11 @@ public final class SqlRebuild implements AutoCloseable {
     }
 
     /**
-     * Resumes the SQL databases that were paused for lack of disk space, if space is available again.
+     * Resumes the SQL databases that were paused for lack of disk space or after an error, if their retry is due.
      *
-     * @param needingSnapshot receives the ids of paused databases that discarded unapplied log entries and so need a snapshot
-     * @return whether any database still lacks space
+     * @param needingSnapshot receives the ids of paused databases that cannot resume without a snapshot, because they
+     *     discarded unapplied log entries
+     * @return whether any database is not yet due to resume
      */
     private boolean resumePaused(Set<Long> needingSnapshot) throws IOException {
         boolean lacksSpace = false;

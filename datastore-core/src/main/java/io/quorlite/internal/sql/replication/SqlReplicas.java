@@ -48,8 +48,8 @@ public final class SqlReplicas implements AutoCloseable {
     }
 
     /**
-     * Returns the log index up to which every SQL database has received all entries, or {@code Long.MAX_VALUE} if none
-     * lags behind the key-value store.
+     * Returns the log index after which entries must still be replayed to lagging SQL databases, or
+     * {@code Long.MAX_VALUE} if no database lags behind the key-value store.
      */
     public long completeIndex() {
         return complete;

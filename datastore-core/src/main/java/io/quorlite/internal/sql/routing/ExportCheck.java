@@ -17,7 +17,11 @@ public final class ExportCheck {
     private final DatabaseSessions sessions;
     private final BooleanSupplier replaceable;
 
-    /** @param replaceable whether other members may have data that this member lost */
+    /**
+     * Creates the check that precedes the export of an SQL database.
+     *
+     * @param replaceable whether other members may have data that this member lost
+     */
     public ExportCheck(DatabaseCatalog catalog, DatabaseSessions sessions, BooleanSupplier replaceable) {
         this.catalog = catalog;
         this.sessions = sessions;
@@ -76,8 +80,8 @@ public final class ExportCheck {
     }
 
     /**
-     * Rejects the export of a corrupt or incomplete replica if another member may have more of the data, or if the
-     * replica is empty.
+     * Decides whether a corrupt or incomplete replica may be exported. Throws if another member may have more of the
+     * data, or if the replica is empty.
      */
     private void requireBestReplica(SqlDatabase database) {
         if (replaceable.getAsBoolean()) {

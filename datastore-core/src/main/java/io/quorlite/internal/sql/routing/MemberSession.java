@@ -104,7 +104,8 @@ final class MemberSession implements Session {
     }
 
     /**
-     * Returns transaction settings that guarantee read-your-writes if this session has written through another member.
+     * Returns the transaction settings to use for a request. If this session has forwarded a write to the leader,
+     * session-level reads are made linearizable, so that they see that write.
      */
     private Transaction withReadYourWrites(Transaction transaction) {
         return wroteRemotely ? transaction.elsewhere() : transaction;

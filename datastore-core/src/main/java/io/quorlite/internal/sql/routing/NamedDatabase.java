@@ -23,7 +23,6 @@ final class NamedDatabase implements SessionSource {
     /**
      * Creates a source of sessions for the SQL database {@code name}.
      *
-     * @param node this member's name
      * @param create whether the first session creates the database if it does not exist
      */
     NamedDatabase(DatabaseCatalog catalog, DatabaseSessions sessions, String name, boolean create) {

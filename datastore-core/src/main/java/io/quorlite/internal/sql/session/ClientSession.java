@@ -73,7 +73,7 @@ public final class ClientSession implements Session {
     }
 
     /**
-     * Opens a session and registers it in {@code all}.
+     * Opens a session and registers it in {@code openSessions}.
      *
      * @param sessions creates the underlying {@link SqlSession}, given the read barrier that it should use
      * @param barrier blocks a linearizable read until this member has applied the leader's commit index
@@ -96,8 +96,9 @@ public final class ClientSession implements Session {
     }
 
     /**
-     * Before a linearizable read, waits until this member has applied all writes committed so far. Other read levels do
-     * not wait, and still see the session's own writes: this member applies a write before acknowledging it.
+     * Before a linearizable read, waits until this member has applied all writes committed so far. Reads at other
+     * consistency levels do not wait. They still see the session's own writes, because this member applies a write
+     * before acknowledging it.
      */
     private void awaitLevel() throws SqlFailure {
         if (level == ReadLevel.LINEARIZABLE) {

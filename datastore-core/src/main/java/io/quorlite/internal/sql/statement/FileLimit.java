@@ -58,7 +58,10 @@ public final class FileLimit {
         }
     }
 
-    /** Limits the file's growth to half the free disk space while a log entry is applied, until {@link #lift}. */
+    /**
+     * Limits the file size while a log entry is applied, until {@link #lift}: the file may grow by half the free disk
+     * space. Sets no limit if ample space is free.
+     */
     void setForLog() {
         long free = space.freeBytes();
         if (free < UNLIMITED_ABOVE_FREE_BYTES) {

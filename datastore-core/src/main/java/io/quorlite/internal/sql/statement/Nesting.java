@@ -25,8 +25,9 @@ record Nesting(int levels, boolean dependsOnData, boolean writes, Set<String> na
     private static final int SELECT_LEVELS = 3;
 
     /**
-     * The number of commas in an SQL string that count as one level of recursion. Column lists need stack too, because
-     * SQLite's query planner recurses over the columns of an index, of which there are at most 2,000.
+     * The number of commas in an SQL string that count as one level of recursion. Commas count because a long column
+     * list also needs stack: SQLite's query planner recurses over the columns of an index. An index has at most 2,000
+     * columns.
      */
     private static final int COMMAS_PER_LEVEL = 8;
 

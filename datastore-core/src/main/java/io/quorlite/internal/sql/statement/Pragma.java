@@ -61,8 +61,8 @@ record Pragma(String name, @Nullable String argument) {
 
     /**
      * Pragmas that are accepted but have no effect. Lock timeouts are irrelevant, because clients never wait for
-     * SQLite's locks. Each member chooses its own performance settings. Clients run ANALYZE instead of
-     * {@code PRAGMA optimize}.
+     * SQLite's locks. Each member chooses its own performance settings. {@code PRAGMA optimize} is ignored too; clients
+     * should run ANALYZE instead.
      */
     private static final Set<String> IGNORED = Set.of(
             "analysis_limit",

@@ -50,8 +50,9 @@ final class ShadowTables {
     }
 
     /**
-     * Rejects a write to a virtual table if a trigger, index or foreign key is attached to a shadow table. Version 0.2
-     * allowed such attachments, and a foreign key may be created before its parent table.
+     * Rejects a write to a virtual table if a trigger, index or foreign key is attached to a shadow table. Such an
+     * object can exist although creating it is rejected: Quorlite 0.2 allowed it, and a foreign key can be declared
+     * before the table that it references exists.
      */
     static void rejectAttachments(Connection connection) throws SQLException, SqlFailure {
         Set<String> names = names(connection);

@@ -85,8 +85,8 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     }
 
     /**
-     * Classifies a statement, for example as a query or a write, possibly from a cache. A cached result is always valid
-     * for a query; for other statements it may predate a schema change.
+     * Classifies a statement, for example as a query or a write. The result may come from a cache. Cached traits of a
+     * query are always valid, but those of other statements may predate a schema change.
      */
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
@@ -161,7 +161,10 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         statements.setSchemaVersion(changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN);
     }
 
-    /** Returns the sequence number of the last commit group visible in the current read transaction. */
+    /**
+     * Returns the sequence number of the last commit group (a batch of SQL transactions) visible in the current read
+     * transaction.
+     */
     public long sequence() {
         return sequence;
     }

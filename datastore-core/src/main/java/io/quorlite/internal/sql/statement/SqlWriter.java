@@ -202,8 +202,9 @@ public final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Opens the SQLite savepoint that encloses one client transaction within a commit group. Followers must open the
-     * same savepoints as the leader, because some virtual tables write their buffered rows at each savepoint.
+     * Opens the SQLite savepoint that encloses one client transaction within a commit group (a batch of SQL
+     * transactions). Followers must open the same savepoints as the leader, because some virtual tables write their
+     * buffered rows at each savepoint.
      */
     public void savepoint() throws SQLException {
         run("SAVEPOINT " + SAVEPOINT, List.of(), RowSink.DISCARD);
@@ -274,7 +275,7 @@ public final class SqlWriter implements AutoCloseable {
     /**
      * Restores a session's values of {@code last_insert_rowid()} and {@code changes()} on this shared connection.
      * SQLite has no API for that, so rows are inserted into and deleted from hidden temporary tables. Does nothing if
-     * {@code memory} is null.
+     * {@code sessionState} is null.
      */
     public void restoreSessionState(SqlStatement.@Nullable SessionState sessionState) throws SQLException {
         if (sessionState == null) {
@@ -377,8 +378,8 @@ public final class SqlWriter implements AutoCloseable {
     }
 
     /**
-     * Aborts the application of log entries from now on, because the database is closing. May be called from any
-     * thread.
+     * Aborts the statements of committed log entries from now on, because the database is closing. May be called from
+     * any thread.
      */
     public void end() {
         ending = true;
@@ -395,7 +396,10 @@ public final class SqlWriter implements AutoCloseable {
         }
     }
 
-    /** Sets whether the open SQLite transaction is about to be discarded. May be called from any thread. */
+    /**
+     * Sets whether the open SQLite transaction is about to be rolled back as a whole, so that callers can skip further
+     * work on it. May be called from any thread.
+     */
     public void setDiscarding(boolean now) {
         discarding = now;
     }

@@ -33,8 +33,9 @@ public final class StackGuard {
     static final int STATEMENT_LEVELS_MAX = 10_000;
 
     /**
-     * The maximum nesting depth of a database's schema, in {@link Nesting#levels}. That depth is the sum over all
-     * views, which may be nested in each other, plus the deepest other object.
+     * The maximum nesting depth of a database's schema, in {@link Nesting#levels}. A schema's depth is the sum of the
+     * depths of all views, because views may be nested in each other, plus the depth of the deepest object that is not
+     * a view.
      */
     static final int SCHEMA_LEVELS_MAX = 40_000;
 

@@ -207,7 +207,10 @@ final class StatementAnalysis {
         return setsRowid && !updatesRows;
     }
 
-    /** Returns whether the statement sets {@code last_insert_rowid()} only for some data, as an upsert does. */
+    /**
+     * Returns whether the statement may or may not set {@code last_insert_rowid()}, depending on the data. An upsert,
+     * for example, sets it only if it inserts a row.
+     */
     boolean maySetRowid() {
         return setsRowid && updatesRows || writesVirtual;
     }
@@ -261,8 +264,8 @@ final class StatementAnalysis {
     }
 
     /**
-     * Returns whether the statement calls {@code function}, but only from index expressions, CHECK constraints or
-     * generated columns. In those places a date function must not read the current time.
+     * Returns whether the statement calls {@code function} and all those calls come from index expressions, CHECK
+     * constraints or generated columns. In those places a date function must not read the current time.
      */
     boolean callsOnlyPure(String function) {
         return pureFunctions.contains(function) && !functions.contains(function);

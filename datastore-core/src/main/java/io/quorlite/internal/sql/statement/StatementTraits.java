@@ -6,9 +6,9 @@ import io.quorlite.internal.sql.function.TimeFunction;
 /**
  * The properties of an SQL statement, as determined by {@link StatementClassifier}.
  *
- * @param sql the SQL to run, which for a few statements is a rewrite of the client's
- * @param countsChanges whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and {@code DELETE}
- *     do
+ * @param sql the SQL to run, which for a few statements is a rewrite of the client's SQL
+ * @param countsChanges whether the statement reports a changed-row count, as {@code INSERT}, {@code UPDATE} and
+ *     {@code DELETE} do
  * @param clockFreeFunctions the date functions that must not read the current time in this statement, as a mask of
  *     {@link TimeFunction#bit}s
  * @param readsSessionState whether it calls {@code last_insert_rowid()} or {@code changes()}
@@ -17,8 +17,8 @@ import io.quorlite.internal.sql.function.TimeFunction;
  * @param changesSchema whether it can change the meaning or the plan of later statements
  * @param defersConstraints whether it can cause constraints to be checked only at commit
  * @param writesVirtualTable whether the statement or one of its triggers writes to a virtual table
- * @param valueBytesMax the size limit for one value or row when a client runs the statement. It bounds the memory of a
- *     statement with many large expressions, which SQLite cannot interrupt between two expressions
+ * @param valueBytesMax the size limit for one value or row when a client runs the statement. This limit bounds the
+ *     memory of a statement with many large expressions, which SQLite cannot interrupt between two expressions
  */
 public record StatementTraits(
         Role role,

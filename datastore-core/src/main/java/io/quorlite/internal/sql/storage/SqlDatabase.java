@@ -54,7 +54,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     /**
      * The services and settings that a database needs from the enclosing datastore.
      *
-     * @param log proposes commit groups to the Raft log
+     * @param log proposes commit groups (batches of SQL transactions) to the Raft log
      * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
      * @param statementNanosMax the timeout of a client's statement in a write transaction
      * @param millis the wall clock
@@ -306,8 +306,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Returns the last commit group and log entry that this database has applied. Exact while the file is open and
-     * after {@link #loadPosition}; otherwise the database may have applied more.
+     * Returns the last commit group (a batch of SQL transactions) and log entry that this database has applied. Exact
+     * while the file is open and after {@link #loadPosition}; otherwise the database may have applied more.
      */
     synchronized CommitGroupPosition position() {
         return open == null ? position : open.position();
@@ -319,9 +319,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Queues a check that this database has applied at least {@code rounds} commit groups (batches of SQL transactions)
-     * by the time it reaches log index {@code index}. If not, the missing ones are no longer in the log, and the
-     * database is marked as needing a snapshot.
+     * Queues a check that this database has applied at least {@code groupCount} commit groups (batches of SQL
+     * transactions) by the time it reaches log index {@code index}. If not, the missing ones are no longer in the log,
+     * and the database is marked as needing a snapshot.
      */
     void requireCommitGroupCount(long groupCount, long index) {
         queue.add(index, 0, () -> {
@@ -349,7 +349,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Queues a committed commit group to be applied. Blocks only if the apply queue is full.
+     * Queues a committed commit group (a batch of SQL transactions) to be applied. Blocks only if the apply queue is
+     * full.
      *
      * @param bytes the approximate heap size of the group
      */
@@ -359,8 +360,9 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Returns the buffer of commit groups that this database has received from the log but not applied. After a repair
-     * or pause, they are handed to the new {@code SqlDatabase} instance for the same file.
+     * Returns the buffer of commit groups (batches of SQL transactions) that this database has received from the log
+     * but not applied. After a repair or pause, they are handed to the new {@code SqlDatabase} instance for the same
+     * file.
      */
     UnappliedCommitGroups unapplied() {
         return unapplied;
@@ -427,8 +429,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Returns whether every commit group that arrived while this database was out of service is still buffered. If some
-     * were discarded, recovery needs a snapshot or a replay of the log.
+     * Returns whether every commit group (a batch of SQL transactions) that arrived while this database was out of
+     * service is still buffered. If some were discarded, recovery needs a snapshot or a replay of the log.
      */
     public boolean hasAllUnapplied() {
         return unapplied.discardedIndex() == 0;
@@ -445,21 +447,22 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
     }
 
     /**
-     * Marks this replica as diverged, so that it needs a snapshot: for the commit group with sequence number
-     * {@code round}, a majority of members computed a different result hash than this member.
+     * Marks this replica as diverged, so that it needs a snapshot: for the commit group (a batch of SQL transactions)
+     * with sequence number {@code group}, a majority of members computed a different result hash than this member.
      */
     public void markDiverged(long group) {
         markNeedsSnapshot("has diverged: its results for commit group " + group + " differ from the majority's");
     }
 
-    /** Returns a lower bound of the number of applied commit groups. */
+    /** Returns a lower bound of the number of applied commit groups (batches of SQL transactions). */
     public long commitGroupCount() {
         return position().sequence();
     }
 
     /**
-     * Makes this database skip the result hash comparison for commit groups from one leader's term, after a majority
-     * has agreed with this member's results instead of that leader's. Must be called before the database is used.
+     * Makes this database skip the result hash comparison for commit groups (batches of SQL transactions) from the Raft
+     * term of {@code found}. Used after a majority has agreed with this member's results instead of those of that
+     * term's leader. Must be called before the database is used.
      *
      * @param found the hash mismatch at which the database stopped before it was reopened; null to compare hashes as
      *     usual
@@ -627,7 +630,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
 
     /**
      * Closes the database so that it can be repaired or reopened as a new {@code SqlDatabase} instance. Unapplied and
-     * newly arriving commit groups are still buffered, for that new instance.
+     * newly arriving commit groups (batches of SQL transactions) are still buffered, for that new instance.
      */
     void closeForReplacement() {
         OpenDatabase ended = end();

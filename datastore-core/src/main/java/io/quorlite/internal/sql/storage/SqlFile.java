@@ -33,8 +33,9 @@ public final class SqlFile {
     /**
      * Verifies the file's B-trees.
      *
-     * @return the number of commit groups that it has applied
-     * @throws io.quorlite.internal.storage.sqlite.CorruptDatabaseException if the file is corrupt or is not a Quorlite database
+     * @return the number of commit groups (batches of SQL transactions) that it has applied
+     * @throws io.quorlite.internal.storage.sqlite.CorruptDatabaseException if the file is corrupt or is not a Quorlite
+     *     database
      */
     public static long verify(Path file, Throttle throttle) throws IOException {
         return LargeStack.call(() -> verifyHere(file, throttle));
@@ -59,7 +60,8 @@ public final class SqlFile {
 
     /**
      * Prepares a copy of an SQL database for a backup, which may be restored under another Raft log: resets its applied
-     * log index and term to 0, and reclaims free pages. Its rows and its count of commit groups are kept.
+     * log index and term to 0, and reclaims free pages. Its rows and its count of commit groups (batches of SQL
+     * transactions) are kept.
      *
      * @return the number of commit groups that the database has applied
      */

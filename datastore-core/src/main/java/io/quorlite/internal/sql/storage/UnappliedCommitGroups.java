@@ -19,22 +19,25 @@ final class UnappliedCommitGroups implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UnappliedCommitGroups.class);
 
     /**
-     * The maximum bytes of unapplied commit groups to keep in memory; further ones spill to disk. Larger than the
-     * capacity of the {@link ApplyQueue}, so a healthy database never spills.
+     * The maximum bytes of unapplied commit groups (batches of SQL transactions) to keep in memory; further ones spill
+     * to disk. Larger than the capacity of the {@link ApplyQueue}, so a healthy database never spills.
      */
     private static final long MEMORY_BYTES_MAX = 128L << 20;
 
     /**
-     * The maximum size of the file to which unapplied commit groups spill. If it is exceeded, all buffered groups are
-     * discarded, and the database needs a snapshot that is recent enough to include them.
+     * The maximum size of the file to which unapplied commit groups (batches of SQL transactions) spill. If it is
+     * exceeded, all buffered groups are discarded, and the database needs a snapshot that is recent enough to include
+     * them.
      */
     private static final long FILE_BYTES_MAX = 16L << 30;
 
-    /** The bytes of commit groups that {@link #take} reads from the spill file at a time. */
+    /**
+     * The bytes of commit groups (batches of SQL transactions) that {@link #take} reads from the spill file at a time.
+     */
     private static final long READ_BYTES = 16L << 20;
 
     /**
-     * A commit group with its log index and term.
+     * A commit group (a batch of SQL transactions) with its log index and term.
      *
      * @param bytes its approximate heap size
      */
@@ -96,15 +99,15 @@ final class UnappliedCommitGroups implements AutoCloseable {
         }
     }
 
-    /** Removes the oldest commit group, which has been applied. */
+    /** Removes the oldest commit group (a batch of SQL transactions) after it has been applied. */
     synchronized void removeApplied() {
         Entry done = groups.poll();
         bytes -= done == null ? 0 : done.bytes();
     }
 
     /**
-     * Removes and returns a batch of the oldest commit groups, so that the repaired or reopened database can apply
-     * them. Returns an empty list if none is left.
+     * Removes and returns some of the oldest commit groups (batches of SQL transactions), so that the repaired or
+     * reopened database can apply them. Returns an empty list if none is left.
      */
     synchronized List<Entry> take() throws IOException {
         while (!file.isEmpty() && bytes < READ_BYTES) {
@@ -120,25 +123,32 @@ final class UnappliedCommitGroups implements AutoCloseable {
     }
 
     /**
-     * Discards all buffered commit groups, and advances {@link #discardedIndex} past them. Called if reopening the
-     * database failed after some groups were taken; the next snapshot must then include all groups received so far.
+     * Discards all buffered commit groups (batches of SQL transactions), and advances {@link #discardedIndex} past
+     * them. Called if reopening the database failed after some groups were taken; the next snapshot must then include
+     * all groups received so far.
      */
     synchronized void discard() {
         discardedIndex = lastIndex;
         clear();
     }
 
-    /** Returns the approximate heap size of all buffered groups, counting those on disk as if they were in memory. */
+    /**
+     * Returns the approximate heap size of all buffered commit groups (batches of SQL transactions), counting those on
+     * disk as if they were in memory.
+     */
     synchronized long bytes() {
         return bytes + fileBytes;
     }
 
-    /** Returns the log index up to which groups were discarded, or 0 if none was. */
+    /**
+     * Returns the log index up to which unapplied commit groups (batches of SQL transactions) were discarded, or 0 if
+     * none was.
+     */
     synchronized long discardedIndex() {
         return discardedIndex;
     }
 
-    /** Discards all groups and closes the spill file. */
+    /** Discards all buffered commit groups (batches of SQL transactions) and closes the file to which they spill. */
     @Override
     public synchronized void close() {
         closed = true;

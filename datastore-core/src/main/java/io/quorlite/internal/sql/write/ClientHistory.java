@@ -8,7 +8,8 @@ package io.quorlite.internal.sql.write;
 public final class ClientHistory {
     /**
      * After a client's transaction fails with a conflict, this many of its next transactions may hold the write lock
-     * longer than usual. They probably touch the same contended rows, and would conflict again if they were preempted.
+     * longer than usual. They probably touch the same contended rows, and would conflict again if they were preempted
+     * (rolled back to let others run, then replayed).
      */
     static final int CONTENDED_TRANSACTIONS = 16;
 

@@ -9,7 +9,8 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
  */
 public interface CommitGroupLog {
     /**
-     * Proposes a commit group without blocking. If it is committed, it is delivered to {@link SqlDatabases#apply}.
+     * Proposes a commit group (a batch of SQL transactions) without blocking. If it is committed, it is delivered to
+     * {@link SqlDatabases#apply}.
      *
      * @param term the term in which this member built the group; in an entry of any other term the group must have no
      *     effect

@@ -19,8 +19,9 @@ final class CommitWaiters {
     }
 
     /**
-     * Records a transaction that lost the write lock by preemption after its client may have read the commit group's
-     * uncommitted changes. {@link #settle} later tells the transaction whether those changes were committed.
+     * Records a transaction that was preempted (rolled back to let others run) after its client may have read other
+     * transactions' uncommitted changes. {@link #settle} later tells the transaction whether those changes were
+     * committed.
      */
     void addPreempted(ScheduledTransaction transaction) {
         if (transaction.seen != ScheduledTransaction.Seen.UNDECIDED) {
@@ -30,8 +31,8 @@ final class CommitWaiters {
     }
 
     /**
-     * Returns whether {@code turn} is the first transaction waiting for the commit group. There is no timer thread, so
-     * that transaction's thread must close and propose the group when it is due.
+     * Returns whether {@code transaction} is the first one waiting for the commit group (a batch of SQL transactions).
+     * There is no timer thread, so the first transaction's thread must close and propose the group when it is due.
      */
     boolean isFirst(ScheduledTransaction transaction) {
         return !waiting.isEmpty() && waiting.get(0) == transaction;
@@ -39,7 +40,7 @@ final class CommitWaiters {
 
     /**
      * Removes a transaction whose client has stopped waiting for its commit. Wakes the first remaining transaction,
-     * whose thread is now responsible for closing the commit group.
+     * whose thread is now responsible for closing the commit group (a batch of SQL transactions).
      */
     void remove(ScheduledTransaction transaction) {
         waiting.remove(transaction);
@@ -49,7 +50,8 @@ final class CommitWaiters {
     }
 
     /**
-     * Reports the commit group's outcome to the transactions that wait for it or have read its changes.
+     * Reports the outcome of the commit group (a batch of SQL transactions) to the transactions that wait for it or
+     * have read its changes.
      *
      * @param failure the failure, or null if the group was committed
      */

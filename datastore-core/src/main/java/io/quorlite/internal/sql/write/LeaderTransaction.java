@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's transaction as it runs on the leader's SQLite write connection. It records its write statements for two
  * purposes: followers apply them, and the leader replays them if the SQLite transaction that it shares with the rest of
- * its commit group is rolled back. Not thread-safe.
+ * its commit group (a batch of SQL transactions) is rolled back. Not thread-safe.
  */
 public final class LeaderTransaction implements StatementExecutor {
     static final int STATEMENTS_MAX = 100_000;
@@ -108,7 +108,7 @@ public final class LeaderTransaction implements StatementExecutor {
         return bytes;
     }
 
-    /** Returns the running hash of all results up to and including this transaction's last statement. */
+    /** Returns the cumulative hash of all statement results up to and including this transaction's last statement. */
     long hash() {
         return hash;
     }
@@ -157,7 +157,7 @@ public final class LeaderTransaction implements StatementExecutor {
 
     /**
      * Recovers from a failed statement, which may have rolled back the whole SQLite transaction: replays the commit
-     * group without that statement. Returns the failure to report to the client.
+     * group (a batch of SQL transactions) without that statement. Returns the failure to report to the client.
      */
     private SqlFailure rebuildAfter(SqliteError error) {
         SqlFailure limit = writer.limits().explain(error);
@@ -172,9 +172,9 @@ public final class LeaderTransaction implements StatementExecutor {
 
     /**
      * Makes virtual tables, such as full-text indexes, write their buffered rows, as the last statement of this
-     * transaction. They would otherwise write during a later transaction of the same commit group or during its commit,
-     * where an error would affect other clients too. The statement is replicated, so all members write at the same
-     * point.
+     * transaction. They would otherwise write during a later transaction of the same commit group (a batch of SQL
+     * transactions) or during its commit, where an error would affect other clients too. The statement is replicated,
+     * so all members write at the same point.
      *
      * @throws SqlFailure if a virtual table cannot write; the caller must roll this transaction back
      */
@@ -306,7 +306,8 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     /**
-     * Rolls back and rejects the last statement if it inserted the largest possible rowid or its result is too large.
+     * Rolls back and rejects the last statement if its result is too large, or if it inserted the largest possible
+     * rowid. After that rowid, SQLite would choose random rowids, which would differ between members.
      */
     private void rejectIfUnsafe(RowSink.Buffer resultRows, SessionState after) throws SQLException, SqlFailure {
         boolean reachedMaxRowid = after.lastRowid() == Long.MAX_VALUE && sessionState.lastRowid() != Long.MAX_VALUE;

@@ -227,8 +227,8 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Converts a cancellation during commit or rollback into a conflict, because CANCELLED implies that the transaction
-     * is still open.
+     * Converts a cancellation during commit or rollback into a conflict. The transaction has been rolled back, whereas
+     * CANCELLED would tell the client that it is still open.
      */
     private static SqlFailure cancellationToConflict(SqlFailure failure) {
         return failure.kind() == SqlFailure.Kind.CANCELLED
@@ -326,10 +326,10 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Acquires the database's write lock for a transaction, and runs {@code use}. If the transaction was rolled back to
-     * let others run (preempted), its earlier statements are replayed first.
+     * Acquires the database's write lock for a transaction, and runs {@code operation}. If the transaction was rolled
+     * back to let others run (preempted), its earlier statements are replayed first.
      *
-     * @param sql the client's statement that {@code use} prepares or runs; null if there is none
+     * @param sql the client's statement that {@code operation} prepares or runs; null if there is none
      */
     private <T> T withWriteLock(ScheduledTransaction scheduled, @Nullable String sql, LockedOperation<T> operation)
             throws SqlFailure {
@@ -399,7 +399,8 @@ public final class LeaderTransactions {
 
     /**
      * Handles an SQLite error outside a client's statement, and returns the failure for the client. Rolls back all
-     * transactions of the open commit group; after an I/O error or corruption, reports the replica as failed instead.
+     * transactions of the open commit group (a batch of SQL transactions); after an I/O error or corruption, reports
+     * the replica as failed instead.
      */
     private SqlFailure abort(ScheduledTransaction scheduled, SQLException cause) {
         SqliteError error = SqliteError.of(cause);
@@ -419,8 +420,8 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Begins the transaction in the open commit group, starting a group if necessary, and replays its earlier
-     * statements.
+     * Begins the transaction in the open commit group (a batch of SQL transactions), starting a group if necessary, and
+     * replays its earlier statements.
      */
     private LeaderTransaction beginInGroup(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = replica.openGroup();

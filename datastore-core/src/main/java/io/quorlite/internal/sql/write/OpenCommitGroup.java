@@ -22,15 +22,16 @@ public final class OpenCommitGroup {
     public static final long BYTES_MAX = 1 << 20;
 
     /**
-     * The number of transactions that end without changes after which a commit group admits no more. Such transactions
-     * add nothing to the group's size, but delay the commit of those that are already waiting in it.
+     * The number of transactions that end without changes after which a commit group (a batch of SQL transactions)
+     * admits no more. Such transactions add nothing to the group's size, but delay the commit of those that are already
+     * waiting in it.
      */
     static final int EMPTY_TRANSACTIONS_MAX = 32;
 
     /**
-     * The total statement execution time after which a commit group admits no more transactions. This limits the work
-     * to redo: interrupting a statement rolls back the shared SQLite transaction, and all of the group's transactions
-     * must then be replayed.
+     * The total statement execution time after which a commit group (a batch of SQL transactions) admits no more
+     * transactions. This limits the work to redo: interrupting a statement rolls back the shared SQLite transaction,
+     * and all of the group's transactions must then be replayed.
      */
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -64,7 +65,8 @@ public final class OpenCommitGroup {
     }
 
     /**
-     * Begins a commit group, and its SQLite transaction, on a database that has applied the log up to {@code base}.
+     * Begins a commit group (a batch of SQL transactions), and its SQLite transaction, on a database that has applied
+     * the log up to {@code base}.
      *
      * @param disableForeignKeys whether foreign keys are not enforced; such a group holds only one transaction
      */
@@ -81,7 +83,7 @@ public final class OpenCommitGroup {
         return timeMillis;
     }
 
-    /** Returns the hash of all results up to and including the last finished transaction. */
+    /** Returns the cumulative hash of all statement results up to and including the last finished transaction. */
     long hash() {
         return hash;
     }
@@ -105,19 +107,22 @@ public final class OpenCommitGroup {
     }
 
     /**
-     * Returns whether the group is limited to one transaction, for example because constraints are deferred to the
-     * commit.
+     * Returns whether this commit group (a batch of SQL transactions) is limited to one transaction, for example
+     * because constraints are deferred to the commit.
      */
     boolean isExclusive() {
         return exclusive;
     }
 
-    /** Returns whether foreign keys are not enforced in this group. */
+    /** Returns whether foreign key enforcement is disabled in this commit group (a batch of SQL transactions). */
     boolean isForeignKeysOff() {
         return foreignKeysOff;
     }
 
-    /** Limits the group to the current transaction. Returns false if it already has a finished transaction. */
+    /**
+     * Limits this commit group (a batch of SQL transactions) to the current transaction. Returns false if the group
+     * already has a finished transaction.
+     */
     boolean makeExclusive() {
         exclusive |= finished.isEmpty();
         return exclusive;
@@ -132,7 +137,10 @@ public final class OpenCommitGroup {
         return begun;
     }
 
-    /** Finishes the current transaction, and adds it to the group if it changed anything. */
+    /**
+     * Finishes the current transaction, and adds it to this commit group (a batch of SQL transactions) if it changed
+     * anything.
+     */
     void finish() throws SQLException {
         LeaderTransaction done = takeCurrent();
         if (writer.isDiscarding()) {
@@ -174,8 +182,9 @@ public final class OpenCommitGroup {
     }
 
     /**
-     * Restores the group's SQLite transaction by rolling back and rerunning the recorded statements of all its client
-     * transactions. Needed after a failed or interrupted statement, for which SQLite may have rolled back everything.
+     * Restores the SQLite transaction that this commit group's client transactions share, by rolling back and rerunning
+     * their recorded statements. Needed after a failed or interrupted statement, for which SQLite may have rolled back
+     * everything.
      */
     void rebuild() {
         if (writer.isDiscarding()) {

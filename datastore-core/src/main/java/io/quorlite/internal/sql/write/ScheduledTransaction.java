@@ -21,9 +21,9 @@ public final class ScheduledTransaction {
     static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
-     * A longer time for which an idle client may keep the write lock while others wait. It applies if rolling the
-     * transaction back and replaying it later would probably cause a conflict: the client has seen a rowid that it
-     * inserted, or recently had a conflict.
+     * The extended time for which an idle client may keep the write lock while others wait; after it, the transaction
+     * is rolled back and later replayed. It applies if that replay would probably cause a conflict, because the client
+     * has seen a rowid that it inserted, or because it recently had a conflict.
      */
     static final long LONG_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -42,14 +42,15 @@ public final class ScheduledTransaction {
     private static final int COSTLY_IDLE_FACTOR = 10;
 
     /**
-     * If a client paused longer than this between its last two calls, its transaction may give up the write lock right
-     * after each call and be replayed later. Below this, waiting for the client is cheaper.
+     * If a client paused longer than this between its last two calls, its transaction may be rolled back after each
+     * call, to free the write lock, and replayed on the next call. For shorter pauses, letting the client keep the lock
+     * is cheaper.
      */
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(150);
 
     /**
-     * A value for {@link #readSequence} and {@link #baseSequence} that means "not set". No commit group has this
-     * sequence number.
+     * A value for {@link #readSequence} and {@link #baseSequence} that means "not set". No commit group (a batch of SQL
+     * transactions) has this sequence number.
      */
     public static final long NO_SEQUENCE = -1;
 
@@ -57,8 +58,8 @@ public final class ScheduledTransaction {
 
     /**
      * The database version on which this transaction's reads so far were made, as the sequence number of the last
-     * applied commit group. If that version is still current at the first write, the reads need no validation.
-     * {@link #NO_SEQUENCE} if unknown.
+     * applied commit group (a batch of SQL transactions). If that version is still current at the first write, the
+     * reads need no validation. {@link #NO_SEQUENCE} if unknown.
      */
     public long readSequence = NO_SEQUENCE;
 
@@ -69,8 +70,9 @@ public final class ScheduledTransaction {
     public @Nullable ReadBarrier barrier;
 
     /**
-     * The database version that this transaction read, as a commit group's sequence number. Set only if the transaction
-     * ended without writing a log entry, to detect afterwards whether another leader had changed the database.
+     * The database version that this transaction read: the sequence number of a commit group (a batch of SQL
+     * transactions). Set only if the transaction ended without writing a log entry, to detect afterwards whether
+     * another leader had changed the database.
      */
     long baseSequence = NO_SEQUENCE;
 
@@ -90,11 +92,11 @@ public final class ScheduledTransaction {
     @Nullable LeaderTransaction transaction;
 
     /**
-     * Whether other transactions' uncommitted changes, which this transaction may have read before it lost the write
-     * lock by preemption, were committed in the end.
+     * The fate of other transactions' uncommitted changes that this transaction may have read before it was preempted
+     * (rolled back to let others run).
      */
     enum Seen {
-        /** All changes that this transaction may have read are committed. */
+        /** All changes of other transactions that this transaction may have read are committed. */
         KEPT,
         UNDECIDED,
         LOST
@@ -106,8 +108,8 @@ public final class ScheduledTransaction {
     @Nullable SqlFailure abortReason;
 
     /**
-     * Whether the transaction must be the only one in its commit group (and log entry), because it defers constraints
-     * or disables foreign keys.
+     * Whether the transaction must be the only one in its commit group (transactions that share one log entry), because
+     * it defers constraints or disables foreign keys.
      */
     boolean exclusive;
 
@@ -133,7 +135,8 @@ public final class ScheduledTransaction {
 
     /**
      * Whether the scheduler has interrupted this transaction's running statement, because finished transactions of the
-     * same commit group were waiting to be replicated. The statement is rerun afterwards, unnoticed by the client.
+     * same commit group (a batch of SQL transactions) were waiting to be replicated. The statement is rerun afterwards,
+     * unnoticed by the client.
      */
     boolean preempted;
 
@@ -211,15 +214,16 @@ public final class ScheduledTransaction {
 
     /**
      * Returns whether the client has been idle so long that its transaction should be rolled back to let waiting ones
-     * run. The client may always be idle for as long as replaying the transaction would take.
+     * run. The idle limit is never shorter than the time that replaying the transaction would take.
      */
     boolean isIdleTooLong() {
         return idleNanos() >= Math.max(idleLimitNanos, replayNanos);
     }
 
     /**
-     * Returns whether this transaction should give up the write lock right after each call, and be replayed on the
-     * next. That is cheaper than waiting if the client's last pause between calls was longer than a replay would take.
+     * Returns whether this transaction should be rolled back right after each call, to free the write lock, and be
+     * replayed on the next call. If the client's last pause between calls was longer than a replay would take, that is
+     * cheaper than making other transactions wait for the client.
      */
     boolean isSlow() {
         return idleLimitNanos == IDLE_NANOS
@@ -232,7 +236,7 @@ public final class ScheduledTransaction {
         return transaction == null ? sessionState : transaction.sessionState();
     }
 
-    /** Detaches the transaction from the open commit group. */
+    /** Detaches the transaction from the open commit group (a batch of SQL transactions). */
     void leaveGroup() {
         sessionState = sessionState();
         transaction = null;

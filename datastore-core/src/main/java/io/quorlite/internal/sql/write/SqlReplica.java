@@ -94,8 +94,8 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Returns the last commit group and log entry that are committed in this database. A group that this member is
-     * still building or has only proposed is not included.
+     * Returns the last commit group (a batch of SQL transactions) and log entry that are committed in this database. A
+     * group that this member is still building or has only proposed is not included.
      */
     public CommitGroupPosition position() {
         return position;
@@ -109,7 +109,10 @@ public final class SqlReplica implements AutoCloseable {
         return writer;
     }
 
-    /** Returns the commit group that this member is building or has proposed, or null if there is none. */
+    /**
+     * Returns the commit group (a batch of SQL transactions) that this member is building or has proposed, or null if
+     * there is none.
+     */
     @Nullable OpenCommitGroup openGroup() {
         return openGroup;
     }
@@ -119,7 +122,7 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Begins a commit group.
+     * Begins a commit group (a batch of SQL transactions).
      *
      * @param foreignKeysOff whether foreign keys are not enforced in it
      */
@@ -132,7 +135,7 @@ public final class SqlReplica implements AutoCloseable {
         return begun;
     }
 
-    /** Rolls back this member's uncommitted commit group, if there is one. */
+    /** Rolls back this member's uncommitted commit group (a batch of SQL transactions), if there is one. */
     void undo() {
         if (openGroup != null) {
             openGroup = null;
@@ -141,7 +144,10 @@ public final class SqlReplica implements AutoCloseable {
         }
     }
 
-    /** Closes this member's commit group to further transactions, and returns the command to propose. */
+    /**
+     * Closes this member's commit group (a batch of SQL transactions) to further transactions, and returns the command
+     * to propose.
+     */
     CommitGroup seal() {
         if (openGroup == null) {
             throw new IllegalStateException("no commit group is open");
@@ -151,30 +157,37 @@ public final class SqlReplica implements AutoCloseable {
         return ended;
     }
 
-    /** The result of applying a committed commit group. */
+    /** The result of applying a commit group (a batch of SQL transactions) whose log entry is committed. */
     public enum ApplyResult {
-        /** The commit group had no effect, on any member, because its leader built it on an outdated database state. */
+        /**
+         * The commit group (a batch of SQL transactions) had no effect, on any member, because its leader built it on
+         * an outdated database state.
+         */
         STALE,
         /**
-         * This member built the commit group as the leader, so its statements had already run and only needed an SQLite
-         * commit.
+         * This member built the commit group (a batch of SQL transactions) as the leader, so its statements had already
+         * run and only needed an SQLite commit.
          */
         OWN,
         /**
-         * The commit group's statements were run from the log entry, as on a follower. Any uncommitted group of this
-         * member was rolled back first.
+         * This member ran the statements from the log entry, as a follower does. If it had an uncommitted commit group
+         * (a batch of SQL transactions) of its own, it rolled that group back first.
          */
         OTHER
     }
 
-    /** Returns whether a commit group was built on this database's current state, and so takes effect. */
+    /**
+     * Returns whether a commit group (a batch of SQL transactions) was built on this database's current state, and so
+     * takes effect.
+     */
     boolean follows(CommitGroup group) {
         return group.sequence() == position.sequence() + 1 && group.baseHash() == position.hash();
     }
 
     /**
-     * Applies a commit group whose log entry is committed. If this member built the group, its statements have already
-     * run, and only the SQLite commit remains. Otherwise the statements are run first.
+     * Applies a commit group (a batch of SQL transactions) whose log entry is committed. If this member built the
+     * group, its statements have already run, and only the SQLite commit remains. Otherwise the statements are run
+     * first.
      *
      * @throws DivergedException if the results differ from the leader's; the group is then rolled back
      */
@@ -199,16 +212,17 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Returns the error with which SQLite's COMMIT rejected the last applied commit group, such as a violated deferred
-     * constraint, or null if it succeeded. The error is the same on all members.
+     * Returns the error, such as a violated deferred constraint, with which SQLite's COMMIT rejected the last applied
+     * commit group (a batch of SQL transactions). Returns null if the COMMIT succeeded. The error is the same on all
+     * members.
      */
     @Nullable SqliteError commitError() {
         return commitError;
     }
 
     /**
-     * Disables the result hash comparison for commit groups from the Raft term {@code term}. Used after a majority of
-     * members has found the results of that term's leader to be wrong.
+     * Disables the result hash comparison for commit groups (batches of SQL transactions) from the Raft term
+     * {@code term}. Used after a majority of members has found the results of that term's leader to be wrong.
      */
     public void overruleResultsOf(long term) {
         overruledTerm = term;
@@ -249,8 +263,8 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Thrown if applying a commit group is interrupted because the database is closing. The group is replayed from the
-     * log later.
+     * Thrown if applying a commit group (a batch of SQL transactions) is interrupted because the database is closing.
+     * The group is replayed from the log later.
      */
     public static final class ClosingException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -261,8 +275,8 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Thrown if the disk is too full to apply a commit group. The group is rolled back, and can be retried once space
-     * is free.
+     * Thrown if the disk is too full to apply a commit group (a batch of SQL transactions). The group is rolled back,
+     * and can be retried once space is free.
      */
     public static final class DiskFullException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -318,8 +332,9 @@ public final class SqlReplica implements AutoCloseable {
     }
 
     /**
-     * Rolls back a commit group whose SQLite COMMIT failed deterministically, for example on a deferred constraint, and
-     * records the group as applied without changes. Returns the new position, whose hash includes the error code.
+     * Rolls back a commit group (a batch of SQL transactions) whose SQLite COMMIT failed deterministically, for example
+     * on a deferred constraint, and records the group as applied without changes. Returns the new position, whose hash
+     * includes the error code.
      */
     private CommitGroupPosition skip(CommitGroup group, SqliteError commitFailure, long index, long term)
             throws SQLException {

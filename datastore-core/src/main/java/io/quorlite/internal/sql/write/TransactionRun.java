@@ -34,7 +34,7 @@ final class TransactionRun {
     /**
      * Opens the SQLite savepoint of a client transaction, and runs {@code statements} in it.
      *
-     * @param baseHash the hash of all earlier results
+     * @param baseHash the cumulative hash of all earlier statement results in this database
      */
     static TransactionRun begin(
             SqlWriter writer, long baseHash, long seed, long groupMillis, List<SqlStatement> statements)
@@ -59,7 +59,7 @@ final class TransactionRun {
         return hash;
     }
 
-    /** Returns the running hash of all results up to and including this transaction's last statement. */
+    /** Returns the cumulative hash of all statement results up to and including this transaction's last statement. */
     long hash() {
         return hash.value();
     }
@@ -75,7 +75,7 @@ final class TransactionRun {
     record Outcome(long changes, @Nullable SqliteError error, boolean undidAll) {}
 
     /**
-     * Runs a statement, and adds its rows and result code to the running result hash.
+     * Runs a statement, and adds its rows and result code to the cumulative hash of all results.
      *
      * @throws SQLException if it fails for a reason specific to this machine, such as an I/O error, which leaves its
      *     effects unknown

@@ -74,7 +74,8 @@ public final class TransactionTranscript {
 
     /**
      * Sets whether the client receives {@link SqlResult#lastRowid} for the following statements. If not, rowids are
-     * left out of the result hash, so a replay that assigns different rowids causes no conflict.
+     * left out of the hash that validates a replay of this transaction, so a replay that assigns different rowids
+     * causes no conflict.
      */
     public void setReturnRowids(boolean returnRowids) {
         rowids = returnRowids;

@@ -72,7 +72,10 @@ public final class WriteScheduler {
         this.use = new WriterUse(replica.writer(), lock, this::failed);
     }
 
-    /** Replaces {@link #GROUP_WAIT_NANOS}, so that a test can decide when a commit group closes. */
+    /**
+     * Replaces {@link #GROUP_WAIT_NANOS}, so that a test can decide when a commit group (a batch of SQL transactions)
+     * closes.
+     */
     void setGroupWait(long nanos) {
         groupWaitNanos = nanos;
     }
@@ -93,8 +96,8 @@ public final class WriteScheduler {
     }
 
     /**
-     * Returns whether a transaction that wrote nothing may have read stale data, because a commit group of another
-     * leader has been applied since the database version that it read.
+     * Returns whether a transaction that wrote nothing may have read stale data. That is the case if another leader's
+     * commit group (a batch of SQL transactions) has been applied since the database version that the transaction read.
      */
     boolean isOutdated(ScheduledTransaction scheduled) {
         lock.lock();
@@ -136,7 +139,10 @@ public final class WriteScheduler {
         }
     }
 
-    /** Returns the open commit group. Only the current user of the write connection may call this. */
+    /**
+     * Returns the open commit group (a batch of SQL transactions). Only the current user of the write connection may
+     * call this.
+     */
     OpenCommitGroup openGroup() {
         OpenCommitGroup group = replica.openGroup();
         if (group == null) {
@@ -239,10 +245,10 @@ public final class WriteScheduler {
     }
 
     /**
-     * Blocks the thread of {@code turn} until it is signalled, for at most {@code nanosMax}.
+     * Blocks the thread of {@code scheduled} until it is signalled, for at most {@code nanosMax}.
      *
-     * @param monitorsHolder whether this thread also monitors the holder of the write lock: it then wakes early, and rolls the
-     *     holder back if that client has been idle too long
+     * @param monitorsHolder whether this thread also monitors the holder of the write lock: it then wakes early, and
+     *     rolls the holder back if that client has been idle too long
      */
     private void awaitSignal(ScheduledTransaction scheduled, boolean monitorsHolder, long nanosMax)
             throws InterruptedException {
@@ -276,9 +282,9 @@ public final class WriteScheduler {
     }
 
     /**
-     * Handles a client's rollback if the transaction is currently preempted, that is, already rolled back in SQLite to
-     * let others run. Returns false, and does nothing, if the transaction is not preempted, or if it may have read
-     * changes that then failed to commit; the caller must then take the normal path, which replays it.
+     * Handles a client's rollback of a preempted transaction: one that was already rolled back in SQLite to let others
+     * run. Returns false, and does nothing, if the transaction is not preempted, or if it may have read changes that
+     * then failed to commit. The caller must then replay the transaction and end it in the usual way.
      */
     boolean endPreempted(ScheduledTransaction scheduled) {
         lock.lock();
@@ -369,8 +375,8 @@ public final class WriteScheduler {
     }
 
     /**
-     * Rolls back the open commit group after an error that leaves its state unknown, and fails all its transactions
-     * with {@code reason}. Call it instead of {@link #leave}.
+     * Rolls back the open commit group (a batch of SQL transactions) after an error that leaves its state unknown, and
+     * fails all its transactions with {@code reason}. Call it instead of {@link #leave}.
      */
     void abort(ScheduledTransaction scheduled, SqlFailure reason) {
         locked(() -> {
@@ -399,7 +405,7 @@ public final class WriteScheduler {
 
     /**
      * If the write connection is free, either wakes the next transaction that is waiting for the write lock, or closes
-     * the open commit group so that it can be proposed.
+     * the open commit group (a batch of SQL transactions) so that it can be proposed.
      */
     private void scheduleNext() {
         if (closed != null || !isFree()) {
@@ -424,8 +430,9 @@ public final class WriteScheduler {
     }
 
     /**
-     * Proposes the closed commit group to the Raft log, if there is one that has not been proposed yet. The caller must
-     * hold this scheduler's reentrant lock exactly once, because the lock is released during the proposal.
+     * Proposes the closed commit group (a batch of SQL transactions) to the Raft log, if there is one that has not been
+     * proposed yet. The caller must hold this scheduler's reentrant lock exactly once, because the lock is released
+     * during the proposal.
      */
     private void proposeSealed() {
         CommitGroup group = unproposed;
@@ -445,8 +452,9 @@ public final class WriteScheduler {
     }
 
     /**
-     * Waits until the commit group that contains the transaction, or whose uncommitted changes it may have read, has
-     * committed or failed. Throws that group's failure, or an unknown outcome after a timeout.
+     * Waits until the commit group (a batch of SQL transactions) that contains the transaction, or whose uncommitted
+     * changes it may have read, has committed or failed. Throws that group's failure, or an unknown outcome after a
+     * timeout.
      */
     void awaitOutcome(ScheduledTransaction scheduled) throws SqlFailure {
         lock.lock();
@@ -478,8 +486,9 @@ public final class WriteScheduler {
     }
 
     /**
-     * Closes the open commit group after its finished transactions have waited long enough. A transaction that still
-     * holds the write lock is interrupted or rolled back, and is replayed in the next group.
+     * Closes the open commit group (a batch of SQL transactions) after its finished transactions have waited long
+     * enough. A transaction that still holds the write lock is interrupted or rolled back, and is replayed in the next
+     * group.
      */
     private void closeGroupNow() {
         ScheduledTransaction slow = use.client();
@@ -492,8 +501,8 @@ public final class WriteScheduler {
     }
 
     /**
-     * Proposes the open commit group without its unfinished transaction {@code next}. That transaction is rolled back,
-     * and is the first to run after the group has been replicated.
+     * Proposes the open commit group (a batch of SQL transactions) without its unfinished transaction {@code next}, if
+     * there is one. That transaction is rolled back, and is the first to run after the group has been replicated.
      */
     private void proposeWithout(@Nullable ScheduledTransaction next) {
         if (next != null) {
@@ -506,7 +515,7 @@ public final class WriteScheduler {
         }
     }
 
-    /** Discards a proposed commit group that is certain never to be committed. */
+    /** Discards a proposed commit group (a batch of SQL transactions) that is certain never to be committed. */
     private void lose(CommitGroup group) {
         locked(() -> {
             if (sealed == group && use.isFree()) { // otherwise another leader's group has already replaced it
@@ -538,15 +547,16 @@ public final class WriteScheduler {
     }
 
     /**
-     * Stops accepting writes after leadership is lost. A group that is already proposed still waits for its outcome.
+     * Stops accepting writes after leadership is lost. Transactions that are already proposed to Raft still wait for
+     * their outcome.
      */
     public void close() {
         locked(() -> end(SqlFailure.leaderChanged()));
     }
 
     /**
-     * Stops accepting writes because the database is closing. Clients that wait for a proposed group get an unknown
-     * outcome.
+     * Stops accepting writes because the database is closing. Clients whose transactions are already proposed to Raft
+     * get an unknown outcome.
      */
     public void retire() {
         locked(() -> {
@@ -577,7 +587,8 @@ public final class WriteScheduler {
     }
 
     /**
-     * Applies a committed commit group and notifies the waiting clients. Must be called by one thread, in log order.
+     * Applies a committed commit group (a batch of SQL transactions) and notifies the waiting clients. Must be called
+     * by one thread, in log order.
      */
     public ApplyResult applyCommitted(CommitGroup group, long index, long term) throws DivergedException {
         lock.lock();
@@ -624,8 +635,9 @@ public final class WriteScheduler {
     }
 
     /**
-     * Returns the error for the clients of a commit group whose SQLite COMMIT failed. A group's only transaction gets
-     * SQLite's error; several transactions all get a retryable conflict, because it is unknown which one is at fault.
+     * Returns the error for the clients of a commit group (a batch of SQL transactions) whose SQLite COMMIT failed. If
+     * the group has one transaction, that is SQLite's error. If it has several, it is a retryable conflict, because the
+     * transaction at fault is unknown.
      */
     private static SqlFailure commitFailure(CommitGroup group, SqliteError error) {
         return group.transactions().size() == 1
@@ -635,8 +647,8 @@ public final class WriteScheduler {
     }
 
     /**
-     * Aborts the transaction that holds the write lock, or for which the lock is reserved while a commit group is
-     * replicating.
+     * Aborts the transaction that holds the write lock, or for which the lock is reserved while a commit group (a batch
+     * of SQL transactions) is replicating.
      */
     private void abortHolder(SqlFailure reason) {
         if (holder != null) {

@@ -70,8 +70,8 @@ final class WriterUse {
     }
 
     /**
-     * Runs a rollback on the write connection. The caller must hold the {@link WriteScheduler}'s reentrant lock exactly
-     * once, because the lock is released during the rollback, which may take long.
+     * Runs a rollback on the write connection. A rollback may take long, so this method releases the
+     * {@link WriteScheduler}'s reentrant lock meanwhile. The caller must therefore hold that lock exactly once.
      */
     void undo(Rollback undoing) {
         begin(null);

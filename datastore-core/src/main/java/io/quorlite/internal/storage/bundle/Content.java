@@ -11,7 +11,7 @@ final class Content {
     private Content() {}
 
     /**
-     * Reads one file that is appended to a bundle, and passes its content to {@code pieces} chunk by chunk.
+     * Reads one file that is appended to a bundle, and passes its content to {@code chunks} chunk by chunk.
      *
      * @throws CorruptBundleException after the last chunk, if the checksum does not match
      */

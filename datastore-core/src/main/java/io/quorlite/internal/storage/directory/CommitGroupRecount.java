@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Too low: a killed leader committed groups that its followers had stored, but that had not reached its own log
- *       or key-value store. The SQL database keeps them. With the old count, every later group would appear out of
- *       sequence and would never be counted.
+ *       or key-value store. The SQL database still contains those groups. With the old count, every later group would
+ *       appear out of sequence and would never be counted.
  *   <li>Too high: if the key-value store is ahead of the log, the member starts a new log, and its SQL databases may
- *       lag behind both. They apply what the old log has. The remaining groups are lost, and the databases continue
- *       without them.
+ *       lag behind both the store and the log. The SQL databases apply the groups that are in the old log. The
+ *       remaining groups are lost, and the databases continue without them.
  * </ul>
  *
  * <p>Idempotent and stateless.

@@ -128,8 +128,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates a data directory with a database that {@code filling} supplies. The identity file is written last, so an
-     * incomplete directory cannot be opened.
+     * Creates a data directory with a database that {@code databaseSupplier} supplies. The identity file is written
+     * last, so an incomplete directory cannot be opened.
      *
      * @throws IOException if the directory is locked or already contains data
      */
@@ -180,7 +180,7 @@ public final class DataDirectory implements AutoCloseable {
         return root;
     }
 
-    /** Returns the reserve file, a placeholder that is deleted to free space when the disk is full. */
+    /** Returns the reserve file, a placeholder that is truncated to free space when the disk is full. */
     public SpaceReserve reserve() {
         return new SpaceReserve(root);
     }
@@ -201,8 +201,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the directory for snapshots in transit. A snapshot is installed by renaming it, if it is on the
-     * database's file system. The Raft layer empties the directory at startup.
+     * Returns the directory for snapshots in transit. If this directory is on the same file system as the database, a
+     * snapshot is installed by renaming it. The Raft layer empties the directory at startup.
      */
     public Path staging() {
         return root.resolve("staging");
@@ -276,8 +276,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns whether this member is one of a new cluster's initial members and has not yet seen the cluster version
-     * (the release whose features all members may use) recorded.
+     * Returns whether this member is one of a new cluster's initial members and has not yet seen the cluster set its
+     * cluster version. That version is the release whose features all members may use.
      */
     public boolean isFounding() {
         return founding;
@@ -292,8 +292,8 @@ public final class DataDirectory implements AutoCloseable {
      * Records in the data directory that the cluster has set its cluster version, which determines the features that
      * members may use.
      *
-     * @param beyondFirst whether the cluster may use features that version 0.1 does not support; if so, 0.1 can no
-     *     longer open this directory
+     * @param beyondFirst whether the cluster may use features that Quorlite 0.1 does not support; if so, Quorlite 0.1
+     *     can no longer open this directory
      */
     public synchronized void clusterVersionSet(boolean beyondFirst) {
         if (closed || (!founding && beyondFormat1 == beyondFirst)) {

@@ -136,8 +136,9 @@ public record MemberIdentity(
     }
 
     /**
-     * Returns this member's identity as the only member of the new cluster {@code newClusterId}, with
-     * {@code survivorPending} set because the Raft log and database still belong to the old cluster.
+     * Returns this member's identity as the only member of the new cluster {@code newClusterId}. The identity has
+     * {@code survivorPending} set, which marks that the Raft log and database must still be converted from the old
+     * cluster.
      */
     MemberIdentity ofSurvivor(long newClusterId) {
         Member self = self();
@@ -152,8 +153,8 @@ public record MemberIdentity(
     }
 
     /**
-     * Returns this identity with {@code survivorPending} cleared, after the Raft log and database have been converted
-     * to the new single-node cluster.
+     * Returns this identity with {@code survivorPending} (the mark of an unfinished conversion) cleared. Used after the
+     * Raft log and database have been converted to the new single-node cluster.
      */
     MemberIdentity survivorDone() {
         return new MemberIdentity(clusterId, clusterToken, memberId, name, initialMembers, address, false);

@@ -21,7 +21,7 @@ final class RollbackCopy {
 
     /**
      * The name of the file that holds the Raft snapshot's metadata: the log index up to which the database is durable.
-     * That index must not be ahead of the restored database.
+     * It is saved and restored with the database, because that index must not be ahead of the restored database.
      */
     private static final String SNAPSHOT_RECORD = "snapshot";
 
@@ -42,8 +42,8 @@ final class RollbackCopy {
 
     /**
      * Replaces the member's database with the copy saved in {@code directory}. Returns false without changing anything
-     * if replaying the Raft log could not bring the copy up to date: the log starts after the copy's next index, or
-     * ends before the current database's applied index.
+     * if replaying the Raft log could not bring the copy up to date: the log no longer has the first entry that the
+     * copy needs, or it ends before the current database's applied index.
      */
     static boolean restore(DataDirectory data, Path directory) throws IOException {
         Path snapshot = directory.resolve(SNAPSHOT_RECORD);

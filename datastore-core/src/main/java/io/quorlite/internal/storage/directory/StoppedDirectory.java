@@ -43,8 +43,8 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates the data directory of a new single-node cluster, with the database that {@code filling} supplies. If this
-     * is interrupted, no member can open the directory.
+     * Creates the data directory of a new single-node cluster, with the database that {@code databaseSupplier}
+     * supplies. If this is interrupted, no member can open the directory.
      *
      * @param settings must name neither peers nor a cluster to join
      * @throws IOException if the directory is locked or already contains data
@@ -75,7 +75,7 @@ public final class StoppedDirectory implements AutoCloseable {
     /**
      * Returns the stopped member's term, last log entry, commit index and members, without changing anything. A killed
      * leader may have applied entries that were not yet in its own log. Those entries count as part of the log, because
-     * {@link #formNewGroup} keeps them.
+     * {@link #formNewGroup} keeps their effects.
      *
      * @throws IOException if the log or database is unreadable or corrupt
      */
@@ -116,9 +116,9 @@ public final class StoppedDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the number of Raft log entries after the database's applied index. It is an upper bound for the entries
-     * that only this member has. The bound is loose after a kill, because the entries applied in the last second had
-     * not reached the database file.
+     * Returns the number of Raft log entries after the database's applied index. This is an upper bound for the number
+     * of entries that no other member has. If the process was killed, the bound is loose, because the entries applied
+     * in its last second had not reached the database file.
      */
     public long unappliedEntries() throws IOException {
         StorePosition applied = SqliteStore.position(data.database());
@@ -152,9 +152,7 @@ public final class StoppedDirectory implements AutoCloseable {
         formNewGroup(newClusterId, step -> {});
     }
 
-    /**
-     * Forms a new single-node cluster and calls {@code checkpoint} between the steps, so that tests can interrupt it.
-     */
+    /** Forms a new single-node cluster and calls {@code stepHook} between the steps, so that tests can interrupt it. */
     void formNewGroup(long newClusterId, SingleNodeRecovery.StepHook stepHook) throws IOException {
         SingleNodeRecovery.formNewGroup(data, newClusterId, stepHook);
     }

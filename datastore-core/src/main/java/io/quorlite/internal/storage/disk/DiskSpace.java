@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors a member's free disk space and rejects writes before the disk fills up, at the thresholds of
- * {@link SpaceLimits}. Also maintains the {@link SpaceReserve}, a file that is deleted to free space when the disk is
+ * {@link SpaceLimits}. Also maintains the {@link SpaceReserve}, a file that is truncated to free space when the disk is
  * full. Thread-safe.
  *
  * <p>Between two polls it counts the bytes of accepted writes, so that a burst cannot overshoot the limit.
@@ -28,14 +28,14 @@ public final class DiskSpace {
     private static final int WRITE_AMPLIFICATION = 3;
 
     /**
-     * The number of free-space polls after startup before the reserve file is created, so that a member that is closed
-     * right away does not write the file.
+     * The number of free-space polls after startup before the reserve file (a placeholder that only occupies disk
+     * space) is created, so that a member that is closed right away does not write the file.
      */
     private static final int POLLS_BEFORE_RESERVE = 10;
 
     /**
-     * The number of free-space polls (one hour) to wait after creating the reserve file failed. The cause may be a
-     * user's disk quota, which each new attempt would exhaust again.
+     * The number of free-space polls (one hour) to wait after a failure to create the reserve file, a placeholder that
+     * only occupies disk space. The cause may be a user's disk quota, which each new attempt would exhaust again.
      */
     private static final int POLLS_BEFORE_RETRY = 36_000;
 
@@ -131,8 +131,8 @@ public final class DiskSpace {
     }
 
     /**
-     * Returns whether temporary files may take {@code bytes} of disk space. Enough must remain for the member to accept
-     * writes or, if the disk is already full, requests that free space.
+     * Returns whether temporary files may take {@code bytes} of disk space. Enough space must remain for the member to
+     * accept writes. If the disk already counts as full, enough must remain for requests that free space.
      */
     public boolean hasTemporarySpace(long bytes) {
         poll();
@@ -209,7 +209,7 @@ public final class DiskSpace {
 
     /**
      * Returns the free-space level. After a write was rejected, the level stays {@code FULL} until that write would
-     * fit, so that its client sees the alarm.
+     * fit, so that the write's client can see the disk-full alarm.
      */
     private Room nextLevel(Room before, long free) {
         Room level = limits.level(before, free, reservedBytes);

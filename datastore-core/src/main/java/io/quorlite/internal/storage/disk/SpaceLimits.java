@@ -34,24 +34,25 @@ record SpaceLimits(long growthBytes, long scarceBytes, long reserveBytes) {
     }
 
     /**
-     * Returns the size to which a running member shrinks its reserve file when the disk is full. That remainder is
-     * released only to give the next start some space.
+     * Returns the size to which a running member shrinks its reserve file (a placeholder that only occupies disk space)
+     * when the disk is full. The rest of the file is kept so that it can be released to make space for the member's
+     * next start.
      */
     long startBytes() {
         return reserveBytes / 4;
     }
 
     /**
-     * Returns the free disk space below which the member frees space by shrinking its reserve file to
-     * {@link #startBytes()}.
+     * Returns the free disk space below which the member frees space by shrinking its reserve file (a placeholder that
+     * only occupies disk space) to {@link #startBytes()}.
      */
     long releaseReserveBytes() {
         return reserveBytes / 2;
     }
 
     /**
-     * Returns the free disk space below which all writes are rejected, if the reserve file has already been shrunk to
-     * free space.
+     * Returns the free disk space below which all writes are rejected. This threshold applies only after the reserve
+     * file (a placeholder that only occupies disk space) has been shrunk.
      */
     long stopAllWritesBytes() {
         return reserveBytes / 8;

@@ -24,7 +24,8 @@ public class SpaceReserve {
     private static final int CHUNK_BYTES = 1 << 20;
 
     /**
-     * The size of the write buffer. Buffers of a whole chunk would fill the young generation of an otherwise idle node.
+     * The size of the buffer through which the reserve file (a placeholder that only occupies disk space) is written.
+     * Buffers as large as {@code CHUNK_BYTES} would fill the JVM's young generation on an otherwise idle node.
      */
     private static final int BUFFER_BYTES = 32 << 10;
 
@@ -43,9 +44,9 @@ public class SpaceReserve {
     }
 
     /**
-     * Grows the reserve file by one chunk, up to a size of {@code goalBytes}. Does nothing if the complete file would
-     * leave less than {@code goalBytes} free on its own disk, which may be fuller than the disks of the log and
-     * database.
+     * Grows the reserve file (a placeholder that only occupies disk space) by one chunk, up to a size of
+     * {@code goalBytes}. Does nothing if the file, at that full size, would leave less than {@code goalBytes} free on
+     * its disk. That disk is checked here because it may be fuller than the disks of the log and the database.
      */
     synchronized void grow(long goalBytes) throws IOException {
         long free = Files.getFileStore(directory).getUsableSpace();
@@ -64,7 +65,10 @@ public class SpaceReserve {
         }
     }
 
-    /** Truncates the reserve file to {@code keptBytes}. The released disk space is free when the method returns. */
+    /**
+     * Truncates the reserve file (a placeholder that only occupies disk space) to {@code keptBytes}. The released disk
+     * space is free when the method returns.
+     */
     synchronized void shrink(long keptBytes) throws IOException {
         if (bytes() > keptBytes) {
             try (FileChannel channel = open()) {
@@ -74,7 +78,10 @@ public class SpaceReserve {
         }
     }
 
-    /** Truncates the reserve file to 0 bytes, and makes later calls of {@link #grow} do nothing. */
+    /**
+     * Truncates the reserve file (a placeholder that only occupies disk space) to 0 bytes, and makes later calls of
+     * {@link #grow} do nothing.
+     */
     synchronized void releasePermanently() throws IOException {
         released = true;
         shrink(0);

@@ -40,8 +40,9 @@ public final class Checkpointer implements AutoCloseable {
 
     /**
      * The number of written bytes that triggers a passive checkpoint under light load, when each commit holds only one
-     * or two writes. A checkpoint then delays only about one write however long it takes, so rare, long checkpoints are
-     * best. Under heavy load many writes wait for each checkpoint, and the lower {@link #PASSIVE_BYTES} applies.
+     * or two writes. Under such load, a checkpoint delays only about one write, however long the checkpoint takes.
+     * Rare, long checkpoints therefore delay the fewest writes. Under heavy load many writes wait for each checkpoint,
+     * and the lower {@link #PASSIVE_BYTES} applies.
      */
     private static final long PASSIVE_BYTES_OF_SMALL_BATCHES = 16L << 20;
 
@@ -52,16 +53,19 @@ public final class Checkpointer implements AutoCloseable {
     private static final long SMALL_BATCH_BYTES = 2L * DatabasePages.BYTES + (4 << 10);
 
     /**
-     * The mean number of log entries per applied batch below which writes count as sequential, and the WAL is not
-     * synced between checkpoints. Such syncs would delay one in 20 writes of a sequential client, whereas checkpoints
-     * alone delay fewer than one in 500.
+     * The mean number of log entries per applied batch below which writes count as sequential, that is, as arriving one
+     * at a time. The WAL is then not synced between checkpoints. Such syncs would delay one in 20 writes of a
+     * sequential client, whereas checkpoints alone delay fewer than one in 500.
      */
     private static final double SEQUENTIAL_BATCH_ENTRIES = 1.25;
 
     /** The WAL size at which it is reset after a passive checkpoint, unless a reader prevents that. */
     public static final long WAL_BYTES_MAX = 32L << 20;
 
-    /** The WAL size at which the writer blocks for a checkpoint and waits for readers. */
+    /**
+     * The WAL size above which the writer thread blocks to run a checkpoint itself, and waits longer than usual for
+     * readers so that it can reset the WAL.
+     */
     private static final long WAL_BYTES_LIMIT = WAL_BYTES_MAX * 3 / 2;
 
     /** The WAL size at which the writer blocks for a checkpoint if the disk is nearly full. */

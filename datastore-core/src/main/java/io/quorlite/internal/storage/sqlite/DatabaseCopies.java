@@ -26,16 +26,16 @@ import org.sqlite.SQLiteErrorCode;
  *
  * <p>A copy is made with SQLite's online backup in a single step, inside one read transaction, which in WAL mode sees a
  * consistent snapshot and does not block writers. With several steps, the backup would restart after every write.
- * {@code VACUUM INTO} would give a smaller file, but rebuilds every B-tree and takes several times the CPU from a
- * serving node. The WAL cannot be reset while a copy is being made.
+ * {@code VACUUM INTO} would give a smaller file, but rebuilds every B-tree and uses several times as much CPU, which
+ * the node needs to serve clients. The WAL cannot be reset while a copy is being made.
  */
 public final class DatabaseCopies {
     /** The URI parameter for a file that never changes. SQLite then uses no locks and creates no WAL or other files. */
     private static final String IMMUTABLE = "?immutable=1";
 
     /**
-     * A database is copied only if 1/{@code FREE_SHARE} of its size stays free on the disk afterwards, because the
-     * member keeps writing meanwhile.
+     * A database is copied only if 1/{@code FREE_SPACE_DIVISOR} of its size stays free on the disk afterwards, because
+     * the member keeps writing meanwhile.
      */
     private static final int FREE_SPACE_DIVISOR = 16;
 
@@ -131,7 +131,7 @@ public final class DatabaseCopies {
         return SqliteDatabase.connectReader(copy, IMMUTABLE);
     }
 
-    /** Opens a copy read-only, with all its queries throttled by {@code pace}. The caller closes the connection. */
+    /** Opens a copy read-only, with all its queries throttled by {@code throttle}. The caller closes the connection. */
     public static Connection open(Path copy, Throttle throttle) throws SQLException {
         Connection connection = open(copy);
         try {
@@ -259,7 +259,7 @@ public final class DatabaseCopies {
 
     /**
      * Estimates the size of the file that {@code VACUUM INTO} would write: the bytes of the pages in use. Free pages
-     * must not be counted, because after an online restore they can be as large as the data.
+     * must not be counted, because after an online restore they can take as much space as the data.
      */
     static long vacuumedBytes(Connection source) throws SQLException {
         return new DatabasePages(source).size().inUseBytes();
