@@ -41,12 +41,15 @@ public final class Alarms implements MemberBelongings {
     private static final String RAISED = "alarm/raised/";
     private static final String DETECTED = "alarm/found/";
 
-    /** The prefix of the log index at which a member diverged, in the stored value of its {@code CORRUPT} alarm. */
+    /**
+     * The prefix of the word {@code differs-at-INDEX} in the stored value of a member's {@code CORRUPT} alarm. INDEX is
+     * the Raft log index at which the member's data diverged.
+     */
     private static final String DIFFERS = "differs-at-";
 
     /**
-     * The prefix of the heap size that a member stores next to its alarms while its key index nearly fills the heap.
-     * Earlier releases ignore this part of the value.
+     * The prefix of the word {@code heap-BYTES}, which reports a member's heap size. A member adds the word to its
+     * stored list of alarms while its in-memory key index nearly fills the heap. Earlier releases ignore the word.
      */
     private static final String HEAP = "heap-";
 
@@ -57,7 +60,11 @@ public final class Alarms implements MemberBelongings {
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile Set<Type> raised = Set.of();
 
-    /** Creates the alarm registry for a member that never reports being low on heap. */
+    /**
+     * Creates this member's view of the cluster's alarms, without reporting of heap usage.
+     *
+     * @param detected supplies the alarms that this member currently detects about itself
+     */
     public Alarms(Replication replication, ClusterRecords records, Supplier<Set<Type>> detected) {
         this(replication, records, detected, () -> 0);
     }
@@ -180,8 +187,8 @@ public final class Alarms implements MemberBelongings {
     }
 
     /**
-     * Clears the {@code CORRUPT} alarm that {@link #raiseDifference} raised for a diverged member, unless an operator
-     * has raised it again since. Completes with whether it was cleared.
+     * Clears the {@code CORRUPT} alarm that {@link #raiseDifference} raised for a member whose data diverged. If an
+     * operator has since raised the same alarm, the alarm stays. Completes with true if the alarm was cleared.
      */
     public CompletableFuture<Boolean> clearDifference(long memberId) {
         return !differences().containsKey(memberId)
@@ -240,7 +247,10 @@ public final class Alarms implements MemberBelongings {
                 .toList();
     }
 
-    /** Parses the alarm types in a record, ignoring unknown types from later versions. */
+    /**
+     * Parses the alarm types that are stored in a cluster metadata record. Ignores unknown types, which a later release
+     * may have written.
+     */
     private static Set<Type> types(SystemRecord known) {
         List<String> words = words(known);
         EnumSet<Type> types = EnumSet.allOf(Type.class);

@@ -33,19 +33,19 @@ public final class ClusterVersion {
     private volatile Release current;
 
     /**
-     * Creates a view of the cluster version that {@code records} stores.
+     * Creates a view of the cluster version, which is stored in the cluster metadata {@code records}.
      *
-     * @param assumed the version to assume while none is stored. It is {@link Release#THIS} for a member that creates a
-     *     cluster alone, because that member stores the version before any other member reads it
+     * @param assumed the version to assume while none is stored. A member that creates a cluster alone passes
+     *     {@link Release#THIS}. That is safe because the member stores this version before any other member reads it
      */
     public ClusterVersion(ClusterRecords records, Release assumed) {
         this(records, assumed, new CompletableFuture<>());
     }
 
     /**
-     * Creates a view of the cluster version for a running member.
+     * Creates a running member's view of the cluster version, the release that all members are guaranteed to support.
      *
-     * @param formed completes when the cluster has its initial version; {@link #reaches} waits for it
+     * @param formed completes when a new cluster has stored its first version; {@link #reaches} waits for this future
      */
     public ClusterVersion(ClusterRecords records, Release assumed, CompletableFuture<Void> formed) {
         this.formed = formed;
@@ -68,8 +68,10 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns whether the cluster has at least this version, after catching up with the leader. A new cluster has no version
-     * until all its initial members have reported theirs. If that takes too long, the result fails with a retryable {@code TIMEOUT}.
+     * Catches up with the leader if necessary, and completes with whether the cluster version is at least
+     * {@code major.minor}. A new cluster has no version until all its initial members have reported their releases, so
+     * the future waits for those reports. If the wait takes too long, the future fails with a retryable
+     * {@code TIMEOUT}.
      */
     public CompletableFuture<Boolean> reaches(int major, int minor) {
         if (isAtLeast(major, minor)) {
@@ -92,18 +94,19 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns whether the stored cluster version is at least {@code wanted}. Bypasses the cached version, which can
-     * still be stale right after a linearizable read.
+     * Returns whether the stored cluster version is at least {@code wanted}. Reads the cluster metadata directly,
+     * because the cached version may still be stale even after this member has caught up with the leader.
      */
     private boolean isRecorded(Release wanted) {
         return recorded().compareTo(wanted) >= 0;
     }
 
     /**
-     * Checks that this binary's release can open the cluster's data, which is true unless the cluster version is newer.
-     * Data of any earlier release opens; only {@code join} and {@code upgrade run} forbid skipping a minor version.
+     * Checks that this binary can open the cluster's data, that is, that the cluster version is not newer than the
+     * binary's release. The cluster version may be any number of releases older. Skipping a minor version is rejected
+     * only by the commands {@code node-agent join} and {@code node-agent upgrade run}.
      *
-     * @throws VersionSkewException if the cluster was finalized to a later release
+     * @throws VersionSkewException if an upgrade to a later release has been finalized
      */
     public void require() throws VersionSkewException {
         Release cluster = current;
@@ -114,8 +117,8 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns the release that a member last reported, if any. The member may since have been downgraded to 0.1, which
-     * reports nothing.
+     * Returns the release that a member last reported, if any. The result may be outdated: release 0.1 does not report
+     * itself, so a downgrade to 0.1 leaves the earlier report in place.
      */
     public Optional<Release> of(long memberId) {
         return MemberRelease.of(records, memberId).map(MemberRelease::release);
@@ -149,8 +152,9 @@ public final class ClusterVersion {
     }
 
     /**
-     * Returns a cluster metadata change that aborts any attempt in progress to raise the cluster version. Commit it
-     * together with {@link #unchanged} when admitting a member of an older release.
+     * Returns a cluster metadata change that aborts any attempt in progress to raise the cluster version. When
+     * admitting a member of an older release, commit this change with the condition {@link #unchanged}. A concurrent
+     * upgrade then cannot enable features that the joining member lacks.
      */
     public static SystemTxn.Change interrupted() {
         return new SystemTxn.Change(VersionPoll.RECORD, null);

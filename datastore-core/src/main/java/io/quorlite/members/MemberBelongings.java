@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A cleanup of per-member system records, such as certificates, after members are removed. Implementations must be
- * thread-safe and must not block.
+ * A cleanup task that runs after members are removed. It deals with their entries in the replicated cluster metadata,
+ * such as their certificates. Implementations must be thread-safe and must not block.
  */
 @FunctionalInterface
 public interface MemberBelongings {
     /**
-     * Returns the changes to the cluster metadata that are still needed to clean up after the given removed members: at
-     * most one per system record, most urgent first. Called repeatedly until it returns an empty list.
+     * Returns the changes to the cluster metadata that are still needed to clean up after the given removed members.
+     * The list has the most urgent change first, and changes no metadata record twice. This method is called repeatedly
+     * until it returns an empty list.
      */
     List<SystemTxn.Change> leftOf(Set<Long> formerMembers);
 }

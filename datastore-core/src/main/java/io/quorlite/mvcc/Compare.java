@@ -26,8 +26,8 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
     }
 
     /**
-     * Returns whether this condition holds for every key, including absent ones, and therefore reveals nothing about
-     * any key.
+     * Returns whether this condition is always true, even for an absent key: it tests that the version differs from a
+     * negative number. Such a condition reveals nothing about any key.
      */
     public boolean isVoid() {
         return target == Target.VERSION && relation == Relation.NOT_EQUAL && number < 0;

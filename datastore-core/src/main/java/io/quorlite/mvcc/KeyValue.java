@@ -1,9 +1,9 @@
 package io.quorlite.mvcc;
 
 /**
- * One version of one key. Revisions are main revisions; {@code version} counts the puts since the key was last created;
- * {@code lease} is 0 if the key is not attached to a lease. In a tombstone, {@code version} is 0 and only {@code key}
- * and {@code modRevision} are meaningful.
+ * One version of one key. The revisions are etcd's main revisions, which increase by one with each write transaction.
+ * {@code version} counts the puts since the key was last created, and {@code lease} is 0 if the key is not attached to
+ * a lease. In a tombstone, {@code version} is 0 and only {@code key} and {@code modRevision} are meaningful.
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease)
         implements RowView {

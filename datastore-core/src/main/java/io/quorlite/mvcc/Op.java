@@ -52,7 +52,8 @@ public sealed interface Op permits Op.Range, Op.Put, Op.DeleteRange, Op.Nested, 
         }
 
         /**
-         * Returns whether the result is in ascending key order and unfiltered, so that a scan can stop at the limit.
+         * Returns whether this range asks for ascending key order and has no revision bounds, so that a scan of the
+         * keys can stop as soon as it reaches the limit.
          */
         public boolean isNaturalOrder() {
             return sortTarget == SortTarget.KEY

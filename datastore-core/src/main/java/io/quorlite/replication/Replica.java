@@ -18,8 +18,8 @@ public interface Replica {
 
     /**
      * Returns the log index up to which all of the replica's databases have applied every entry. After a crash, an SQL
-     * database may lag behind the key-value store, so this can be below {@link #appliedIndex()}. The log delivers all
-     * entries after this index. Callable from any thread.
+     * database may lag behind the key-value store, so this index can be below {@link #appliedIndex()}. Replication
+     * delivers every committed entry above this index to the replica. Callable from any thread.
      */
     default long completeIndex() {
         return appliedIndex();
@@ -54,7 +54,7 @@ public interface Replica {
 
     /**
      * Waits until all of the replica's databases, including those that apply entries asynchronously, have applied the
-     * entries up to {@code index}. Called before {@link #persist} if durability must reach that index.
+     * entries up to {@code index}. To make those entries durable, call this method and then {@link #persist}.
      */
     default void awaitDone(long index) {}
 

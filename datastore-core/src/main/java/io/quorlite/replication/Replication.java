@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public interface Replication extends AutoCloseable {
     /**
-     * Starts replication. Committed entries above {@link Replica#appliedIndex()} are delivered to {@code replica} on a
+     * Starts replication. Committed entries above {@code Replica.completeIndex()} are delivered to {@code replica} on a
      * single apply thread.
      *
      * @throws IOException if the log or the vote file cannot be opened; a {@link CorruptLogException} if the log is
@@ -43,8 +43,8 @@ public interface Replication extends AutoCloseable {
     CompletableFuture<Long> readBarrier();
 
     /**
-     * Sends a request to the leader's {@link Replica#answer}, which is local if this member is the leader. The request
-     * is not replicated and is never retried.
+     * Sends a request to the leader, which handles it in {@link Replica#answer}. If this member is the leader, the
+     * request is handled locally. The request is not replicated and is never retried.
      */
     CompletableFuture<byte[]> askLeader(byte[] request);
 
@@ -97,8 +97,9 @@ public interface Replication extends AutoCloseable {
     CompletableFuture<Void> transferLeadership(long memberId);
 
     /**
-     * Keeps trying to connect to the given members, which are not in the Raft group yet, until a later call omits them.
-     * Returns the ids of those that are connected and so can be added.
+     * Starts connecting to the given joining members, which are not in the Raft group yet. Connection attempts to a
+     * member continue until a later call of this method omits that member. Returns the ids of the members that are
+     * connected and so can be added to the group.
      */
     default Set<Long> reach(Collection<Member> joiningMembers) {
         return joiningMembers.stream().map(Member::id).collect(Collectors.toSet());
@@ -120,11 +121,11 @@ public interface Replication extends AutoCloseable {
     }
 
     /**
-     * Fetches the leader's snapshot for a member whose own database is unusable. Meanwhile the member keeps its log and
-     * its vote, and may leave committed entries unapplied until {@link #restart}.
+     * Fetches the leader's snapshot because this member's database is unusable. During the transfer, this member keeps
+     * its Raft log and remains a voter. It may leave committed entries unapplied until {@link #restart} is called.
      *
      * @param leastIndex the minimum applied index of the snapshot
-     * @param installation receives the complete snapshot, on a thread that it may block; throws to reject the snapshot
+     * @param installation receives the complete snapshot, and may block; it throws to reject the snapshot
      * @return a future that completes when the snapshot is installed. It fails, and the caller should retry, if there
      *     is no leader, this member is the leader, or the transfer fails
      */
@@ -135,7 +136,8 @@ public interface Replication extends AutoCloseable {
 
     /**
      * Restarts replication with the same replica, as a process restart would: committed entries above
-     * {@link Replica#appliedIndex()} are delivered again. Blocks for as long as a member takes to start.
+     * {@code Replica.completeIndex()} are delivered again. Blocks until replication has started again, which takes as
+     * long as starting a member.
      *
      * @param meanwhile runs between the stop and the start, while nothing else calls the replica
      */

@@ -32,8 +32,9 @@ public final class QuorumGuard {
         /**
          * Creates an action.
          *
-         * @param verb names the action in messages
-         * @param counted whether the member still counts toward the quorum size afterwards
+         * @param verb the action's name in messages, such as "removing"
+         * @param counted whether the affected member remains a voter after the action, and so still counts toward the
+         *     quorum size
          */
         Action(String verb, boolean counted) {
             this.verb = verb;

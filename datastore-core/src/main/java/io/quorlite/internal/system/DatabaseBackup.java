@@ -73,8 +73,11 @@ public final class DatabaseBackup {
     }
 
     /**
-     * Returns the offset that a restore adds to the ids of the backup's databases, which is the last id that the store
-     * has assigned. Ids are never reused, so no restored file gets the name of an existing one.
+     * Returns the offset that a restore adds to the id of each SQL database in the backup. The offset is the last
+     * database id that the store assigned before the restore. Database files are named by id, so no restored file gets
+     * the name of an existing file.
+     *
+     * @param former all cluster metadata records of the store before the restore
      */
     public static long idOffset(List<SystemRecord> former) {
         return former.stream()

@@ -37,7 +37,7 @@ public record DatabaseRecord(String name, long id) {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns the name of the system record for the database {@code name}. */
+    /** Returns the name of the cluster metadata record that describes the SQL database {@code name}. */
     public static String recordOf(String name) {
         return PREFIX + name;
     }

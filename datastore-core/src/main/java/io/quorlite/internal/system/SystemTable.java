@@ -69,7 +69,10 @@ public final class SystemTable {
         }
     }
 
-    /** Returns the record with this name as of the last {@link #publish}, or null if there is none. */
+    /**
+     * Returns the cluster metadata record with this name, or null if there is none. Changes made since the last
+     * {@link #publish} are not visible.
+     */
     public @Nullable SystemRecord get(String name) {
         return published.get(name);
     }

@@ -1,4 +1,7 @@
-/** The table of system records, and the records that name the SQL databases. Does no I/O. */
+/**
+ * The in-memory table of system records (replicated cluster metadata), and the format of the records that describe the
+ * SQL databases. Does no I/O.
+ */
 @NullMarked
 package io.quorlite.internal.system;
 

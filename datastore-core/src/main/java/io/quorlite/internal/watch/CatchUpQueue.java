@@ -52,10 +52,10 @@ final class CatchUpQueue {
     }
 
     /**
-     * Selects the lagging watches that will share the next read of the history, or returns null if no watch is waiting.
-     * The first waiting watch of the first stream determines the revision at which the read starts. Other watches join
-     * if the next revision that they need is close enough after it: first those of the same stream, then those of the
-     * following streams.
+     * Selects the lagging watches that will share the next read of past events, or returns null if no watch is waiting.
+     * The read starts at the revision that the first waiting watch of the first queued stream needs, and spans at most
+     * {@code catchUpRevisionsMax} revisions. Other watches share the read if their next revision is in that span.
+     * Watches of the same stream are considered first, then those of the following streams.
      */
     @Nullable CatchUpRound next(long revision) {
         if (streams.isEmpty()) {
@@ -88,11 +88,11 @@ final class CatchUpQueue {
     }
 
     /**
-     * Adds to {@code chosen} the lagging watches of {@code stream} whose next needed revision is between {@code from}
-     * and {@code to}.
+     * Adds to {@code chosen} each lagging watch of {@code stream} that next needs a revision between {@code from} and
+     * {@code to}, inclusive.
      *
      * @param examineMax the maximum number of watches to examine
-     * @return how much of that maximum is left
+     * @return {@code examineMax} minus the number of watches examined
      */
     private static int choose(HubStream stream, long from, long to, int examineMax, List<Watcher> chosen) {
         int left = examineMax;

@@ -59,11 +59,12 @@ record CatchUpRound(List<Watcher> watchers, long through) {
     }
 
     /**
-     * Matches a batch of past events to watchers, one main revision at a time, and loads {@code prevKv} for the
-     * watchers that want it. Stops early when those previous values reach the batch's byte limit, because a small put
-     * or delete may have replaced a large value.
+     * Matches a batch of past events to watchers, one revision at a time, and loads {@code prevKv} for the watchers
+     * that want it. Stops early when the loaded {@code prevKv} values reach {@code catchUpBytesMax}. They need their
+     * own limit, because a small put or delete may have replaced a large value.
      *
-     * @return the last main revision covered
+     * @return the last revision that was matched, and whether the memory limit left some of its {@code prevKv} values
+     *     unloaded
      */
     private static Covered match(
             WatcherIndex index,

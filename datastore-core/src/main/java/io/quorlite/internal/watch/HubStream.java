@@ -155,7 +155,10 @@ final class HubStream implements WatchStream {
         lagging.add(watcher);
     }
 
-    /** Returns the lagging watches in catch-up order, including those with a read in flight. */
+    /**
+     * Returns the watches that need past events, in the order in which they will be served. Includes the watches whose
+     * past events are being read right now.
+     */
     Set<Watcher> lagging() {
         return lagging;
     }

@@ -39,7 +39,8 @@ final class LimitedPrevious implements PreviousVersions {
     }
 
     /**
-     * Returns whether the watcher requested previous versions and one of its events at {@code mainRevision} lacks one.
+     * Returns whether the watcher requested {@code prevKv}, but one of its events at {@code mainRevision} lacks that
+     * value. An event that creates a key has no previous value, and does not count.
      */
     static boolean isIncomplete(Watcher watcher, List<WatchEvent> events, long mainRevision) {
         return watcher.request.prevKv()

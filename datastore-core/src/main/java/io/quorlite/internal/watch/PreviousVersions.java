@@ -11,8 +11,8 @@ public interface PreviousVersions {
      * Returns the version of {@code key} at main revision {@code mainRevision - 1}, or null if the key did not exist.
      *
      * <p>An implementation passed to {@link WatchHub#publish} must find that version even if a compaction has just made
-     * it obsolete; rows may be deleted only after the events that replaced them were published. A {@link WatchHistory}
-     * returns null below the compacted revision, as etcd does.
+     * it obsolete. The store may therefore delete a version's row only after publishing the event that replaced the
+     * version. In contrast, a {@link WatchHistory} returns null below the compacted revision, as etcd does.
      */
     @Nullable KeyValue before(Bytes key, long mainRevision);
 }

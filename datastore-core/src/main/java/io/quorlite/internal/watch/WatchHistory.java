@@ -22,9 +22,9 @@ public interface WatchHistory extends PreviousVersions {
     WatchBatch read(long fromMain, long toMain, Predicate<Bytes> wanted, int revisionsMax, long bytesMax);
 
     /**
-     * Returns the compacted revision, or -1 if there was no compaction. Each key's last event at that revision is still
-     * available, even if it is a deletion. As in etcd, an earlier event for the same key in that transaction may be
-     * gone.
+     * Returns the compacted revision, or -1 if there was no compaction. The events of that revision itself can still be
+     * read, including deletions. As in etcd, if that revision changed a key more than once, only the key's last event
+     * is certain to remain.
      */
     long compactRevision();
 }

@@ -74,11 +74,12 @@ public final class WatchHub {
     }
 
     /**
-     * Queues the events of {@code mainRevision} for all live watches. The apply thread calls it after the commit, for
-     * each main revision in order, and may make the revision visible after it returns.
+     * Queues the events of {@code mainRevision} for all watches that are up to date. The apply thread calls this method
+     * for each revision in order, after committing the revision. The revision may become visible to readers only after
+     * this method returns.
      *
-     * @param events the events of that main revision, in sub revision order
-     * @param previous supplies a previous version if a watch requested it and the event has none
+     * @param events the events of that revision, in sub revision order
+     * @param previous looks up an event's {@code prevKv} if a watch requested it and the event lacks it
      * @throws IllegalStateException if {@code mainRevision} is not the next revision
      */
     public void publish(long mainRevision, List<KeyEvent> events, PreviousVersions previous) {
@@ -86,9 +87,10 @@ public final class WatchHub {
     }
 
     /**
-     * Jumps ahead to {@code revision} after a snapshot was installed. Watches that were up to date then read the
-     * skipped revisions from the history. The history must already be readable up to {@code revision}, and history
-     * reads that began before the snapshot must either succeed or wait.
+     * Advances the watches' current revision to {@code revision}, after a Raft snapshot was installed. The watches that
+     * were up to date fall behind, and read the skipped revisions from the key-value history. The history must already
+     * be readable up to {@code revision}. A history read that began before the installation must not fail because of
+     * it, but may wait.
      */
     public void reset(long revision) {
         change(watches -> watches.reset(revision));
@@ -103,8 +105,8 @@ public final class WatchHub {
     }
 
     /**
-     * Sends a progress notification to each live watch that requested them and has received no events since the last
-     * call.
+     * Sends a progress notification to each up-to-date watch that has requested such notifications. Skips a watch that
+     * has received events since the previous call of this method.
      */
     public void sendPeriodicProgress() {
         change(WatchTable::sendPeriodicProgress);

@@ -32,9 +32,10 @@ public record WatchLimits(
     public static final WatchLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
 
     /**
-     * Returns the default limits for a maximum heap of {@code heapBytes}. As in etcd, one catch-up read covers at most
-     * 1,000 revisions and 512 watches; its 2 MiB are slightly more than the largest request. All watches together may
-     * use an eighth of the heap, and so may the {@code prevKv} values of one revision.
+     * Returns the default limits for a maximum heap of {@code heapBytes}. As in etcd, one read of past events for
+     * lagging watches covers at most 1,000 revisions and 512 watches. Such a read is also limited to 2 MiB, slightly
+     * more than the largest write request. All watches together may use an eighth of the heap. The {@code prevKv}
+     * values of one revision may use another eighth.
      */
     static WatchLimits ofHeap(long heapBytes) {
         long watches = Math.min(WATCHES_PER_NODE_MAX, Math.max(1, heapBytes / 8 / WATCH_BYTES));

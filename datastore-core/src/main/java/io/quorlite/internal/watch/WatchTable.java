@@ -46,7 +46,10 @@ final class WatchTable {
      */
     private @Nullable Consumer<HubStream> end;
 
-    /** The number of catch-up rounds that were submitted to the executor and have not finished. */
+    /**
+     * The number of {@code CatchUpRound}s (reads of past events for lagging watches) that were submitted to the
+     * executor and have not finished.
+     */
     private int rounds;
 
     private int watchers;
@@ -120,7 +123,7 @@ final class WatchTable {
         watcher.stream.move(watcher, Watcher.State.LIVE);
     }
 
-    /** Sends events to a watch. Returns false, without sending, if the sink is not ready. */
+    /** Sends events to a watch. Returns false, without sending, if the watch's stream cannot accept more events now. */
     private boolean send(Watcher watcher, long headerRevision, List<WatchEvent> events) {
         HubStream stream = watcher.stream;
         if (!stream.isReady()) {
@@ -291,8 +294,8 @@ final class WatchTable {
     }
 
     /**
-     * Selects the lagging watches for a catch-up task that has just started on the executor. If no watch is waiting any
-     * more, returns null and counts that task as finished.
+     * Selects the lagging watches whose past events an executor task will read; called when that task starts. If no
+     * watch is waiting for past events any more, returns null and counts the task as finished.
      */
     @Nullable CatchUpRound nextRound() {
         CatchUpRound round = queue.next(revision);
@@ -340,7 +343,10 @@ final class WatchTable {
         }
     }
 
-    /** Fails the streams of a catch-up round whose read failed, because their watches would otherwise stall forever. */
+    /**
+     * Handles a failed read of past events for lagging watches, by failing the streams of the watches in {@code round}.
+     * Those watches would otherwise stall forever.
+     */
     void fail(CatchUpRound round, Throwable cause) {
         rounds--;
         for (Watcher watcher : round.watchers()) {
@@ -404,8 +410,10 @@ final class WatchTable {
     }
 
     /**
-     * Accepts new streams again after {@link #fail} has ended all earlier ones. {@code newRevision} may be lower or
-     * higher than before, since no watch is left.
+     * Accepts new watch streams again after {@link #fail} has ended all earlier streams.
+     *
+     * @param newRevision the store's current revision; it may be lower than before the failure, because no watch is
+     *     left that depends on the old revision
      */
     void revive(long newRevision) {
         revision = newRevision;

@@ -37,8 +37,8 @@ final class Watcher {
     State state = State.ENDED;
 
     /**
-     * Whether this watch has received events since the last periodic progress notification was due. If so, the next one
-     * is skipped.
+     * Whether this watch has received events during the current progress notification interval. If so, it gets no
+     * progress notification at the end of the interval.
      */
     boolean sentEventsSinceTick;
 

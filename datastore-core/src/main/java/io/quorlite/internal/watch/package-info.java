@@ -1,6 +1,6 @@
 /**
- * In-memory watches. The apply thread feeds live events, lagging watches catch up from the history, and each stream
- * delivers its messages in FIFO order.
+ * In-memory watches. Watches that are up to date receive new events from the apply thread, and lagging watches read
+ * past events from the key-value history. Each stream delivers its messages in FIFO order.
  */
 @NullMarked
 package io.quorlite.internal.watch;

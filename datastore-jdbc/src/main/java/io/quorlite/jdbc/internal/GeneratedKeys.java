@@ -40,8 +40,9 @@ record GeneratedKeys(List<String> columns, boolean wanted) {
     }
 
     /**
-     * Appends a {@code RETURNING} clause for the requested key columns to {@code sql}. Returns {@code sql} unchanged
-     * unless columns were named and it is a single statement that changes rows and has no such clause yet.
+     * Appends a {@code RETURNING} clause for the requested key columns to {@code sql}. The clause is added only to a
+     * single statement that changes rows and has no {@code RETURNING} clause yet. Returns any other SQL string
+     * unchanged, as it does if the application named no key columns.
      */
     String withReturning(String sql) {
         return addsReturning(sql)

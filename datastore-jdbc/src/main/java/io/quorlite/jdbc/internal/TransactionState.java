@@ -113,8 +113,8 @@ public final class TransactionState {
     }
 
     /**
-     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles each such pragma itself, and
-     * sends each sequence of other statements to the database as one atomic request.
+     * Executes an SQL string that contains {@code PRAGMA foreign_keys}. The driver handles these pragmas itself, and
+     * splits the string at them. The statements of each remaining part go to the database as one atomic request.
      */
     private Results executeAroundPragmas(
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
@@ -207,8 +207,8 @@ public final class TransactionState {
 
     /**
      * Checks that the connection is open before a commit or rollback. If an "outcome unknown" error closed the
-     * connection, throws that error again: frameworks roll back after a failed commit and report only the rollback's
-     * error, which would hide the unknown outcome.
+     * connection, throws that error again instead of "connection closed". Frameworks roll back after a failed commit
+     * and report only the rollback's error, so any other error would hide the unknown outcome.
      */
     private void requireOpenToEnd() throws SQLException {
         SessionException cause = broken;
@@ -219,9 +219,10 @@ public final class TransactionState {
     }
 
     /**
-     * Closes the connection if its session is permanently unusable, and returns the exception to throw for
-     * {@code failure}. If the connection is closed, the exception has an SQLState of class 08, which makes pools evict
-     * the connection.
+     * Returns the exception to throw for {@code failure}, and closes the connection if its session is permanently
+     * unusable. Whenever it closes the connection, the returned exception has an SQLState of class 08, which makes
+     * pools evict the connection. A statement's own error is returned unchanged, and the next call reports the lost
+     * connection.
      */
     private SessionException closeIfBroken(SessionException failure) {
         if (!session.gaveUp()) {
@@ -279,7 +280,10 @@ public final class TransactionState {
         autoCommit = on;
     }
 
-    /** Returns the settings of the next transaction. */
+    /**
+     * Returns the settings, such as read-only mode and read consistency, with which this connection's next transaction
+     * will begin.
+     */
     synchronized Transaction next() {
         return next;
     }
@@ -361,8 +365,8 @@ public final class TransactionState {
     }
 
     /**
-     * Runs a call on the session. If the call fails and the database has thereby ended a transaction that the
-     * application expects to be open, marks the transaction as aborted.
+     * Runs a call on the session. If the call fails, the database may roll back the transaction. If the application
+     * still expects that transaction to be open, this method marks it as aborted.
      *
      * @param expectsOpenTransaction whether the application expects a transaction to be open after the call
      */

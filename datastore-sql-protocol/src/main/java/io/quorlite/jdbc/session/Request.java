@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sql one or more statements; {@code SqlText} splits them
  * @param parameters the parameter sets; the SQL runs once for each. SQL without parameters has one empty set. If there
- *     are several statements, each takes the next values of the set, as many as it has parameters
+ *     are several statements, they consume the values of a set in order
  * @param pageRows the maximum number of rows in the first page
  * @param timeoutMillis the time after which the request fails with {@link Condition#CANCELLED}; with 0, only the
  *     database's own time limit applies
  * @param transaction the settings of the implicit transaction, used if no transaction is open
  * @param rowids whether the caller needs {@link Results.Result#insertedRowid}. If false, the database may omit rowids
- *     inside a transaction. The client then has not seen them, so concurrent inserts can shift them without causing a
- *     conflict
+ *     inside a transaction. This avoids conflicts: if concurrent inserts change the rowids that the transaction's rows
+ *     get, the transaction can still commit, because the client never saw them
  */
 public record Request(
         String sql,

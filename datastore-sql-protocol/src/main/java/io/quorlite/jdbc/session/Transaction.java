@@ -7,8 +7,8 @@ package io.quorlite.jdbc.session;
  *     conflicts; a conflict is still possible if the leader changes or the client is idle for ten seconds
  * @param readOnly whether writes fail with {@link Condition#READ_ONLY}
  * @param reads the consistency level of the reads before the first write
- * @param foreignKeys whether foreign keys are enforced; if not, the transaction is not group-committed with other
- *     transactions, because they need the enforcement
+ * @param foreignKeys whether foreign keys are enforced. If false, the transaction is committed alone instead of sharing
+ *     a Raft log entry with others, because the setting applies to all transactions in an entry
  */
 public record Transaction(boolean immediate, boolean readOnly, ReadLevel reads, boolean foreignKeys) {
     /** The default settings, equivalent to a plain {@code BEGIN} in SQLite. */

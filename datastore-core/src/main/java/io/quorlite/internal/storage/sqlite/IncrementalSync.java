@@ -24,7 +24,9 @@ final class IncrementalSync implements AutoCloseable {
         return new IncrementalSync(FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     }
 
-    /** Syncs the file if it has grown by a full chunk since the last sync. Should be called frequently. */
+    /**
+     * Syncs the file if it has grown by at least {@code CHUNK_BYTES} since the last sync. Should be called frequently.
+     */
     void syncIfDue() throws IOException {
         long size = file.size();
         if (size - synced >= CHUNK_BYTES) {

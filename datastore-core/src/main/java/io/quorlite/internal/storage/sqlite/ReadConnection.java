@@ -29,9 +29,9 @@ public final class ReadConnection<R> implements AutoCloseable {
     }
 
     /**
-     * Counts the queries of the current read operation, and begins an SQLite transaction before the second. An explicit
-     * transaction makes several queries cheaper, but only slows down a single one. The first query may therefore see an
-     * older state than the later ones.
+     * Counts the queries of the current read operation, and begins an SQLite transaction just before the second query.
+     * An explicit transaction speeds up a read with several queries, but would slow down a read with only one. Because
+     * the first query runs outside the transaction, it may see an older state than the later queries.
      */
     private void beforeQuery() {
         if (queries == 1) {

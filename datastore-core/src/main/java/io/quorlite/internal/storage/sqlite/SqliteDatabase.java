@@ -282,8 +282,8 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     }
 
     /**
-     * Closes the writer, then the readers, to avoid a checkpoint: a read-only connection that closes last leaves the
-     * WAL untouched.
+     * Closes the database without a WAL checkpoint. The write connection is closed before the read-only connections:
+     * SQLite checkpoints when the last connection closes, unless that connection is read-only.
      */
     public void abandon() {
         closeWriter();

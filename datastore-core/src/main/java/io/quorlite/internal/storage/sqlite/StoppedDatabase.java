@@ -28,8 +28,8 @@ public final class StoppedDatabase {
      * SQLite recover the WAL and write files. SQLite is therefore given a temporary hard link to the database file and
      * a copy of the WAL.
      *
-     * @return the result; null if the file is missing or about to be replaced, or the file system does not support hard
-     *     links
+     * @return the query's result; null if the file is missing, the installation of a replacement file is unfinished, or
+     *     the file system does not support hard links
      */
     public static <T> @Nullable T read(Path file, Query<T> query) throws IOException {
         if (!Files.exists(file) || Files.exists(DatabaseFiles.sibling(file, ".install"))) {
@@ -83,8 +83,8 @@ public final class StoppedDatabase {
     }
 
     /**
-     * Returns the path of the temporary hard link through which {@link #read} opens {@code file}. It is in the same
-     * directory, because a hard link cannot cross file systems.
+     * Returns the path of the temporary hard link through which {@link #read} opens {@code file}. The link is in the
+     * same directory as {@code file}, because a hard link cannot cross file systems.
      */
     private static Path linkPath(Path file) {
         return DatabaseFiles.sibling(file, ".looked-at");

@@ -12,7 +12,10 @@ public interface Tables<R> {
     /** Creates the tables in a new database, within the open transaction. */
     void create(Connection connection) throws SQLException;
 
-    /** Checks that an existing database has a known schema, and migrates an older one in its own transaction. */
+    /**
+     * Checks that an existing database has a known schema, and migrates the schema if it is outdated. The
+     * implementation begins and commits the migration's transaction itself.
+     */
     void update(Connection connection) throws SQLException;
 
     /** Prepares a reader, whose statements close with the connection. It runs {@code beforeQuery} before each query. */

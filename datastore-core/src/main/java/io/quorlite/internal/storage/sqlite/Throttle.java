@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Slows down background work on a database copy, such as writing or verifying a backup, to leave CPU and disk capacity
- * for clients. After every 5 ms or so of work, if the member has applied writes meanwhile, it sleeps for several times
- * as long as it worked. Not thread-safe; an interrupted thread does not sleep.
+ * for clients. The work runs in slices of about 5 ms. If the member applied writes during a slice, the working thread
+ * then sleeps for several times the slice's duration. Not thread-safe; an interrupted thread does not sleep.
  */
 public final class Throttle {
     /**
@@ -44,7 +44,7 @@ public final class Throttle {
     }
 
     /**
-     * Returns a throttle that sleeps while the member has writes.
+     * Returns a throttle that slows down background work only while this member is applying writes.
      *
      * @param writes supplies a number that changes with each write, such as the revision
      */

@@ -84,7 +84,7 @@ public final class ObjectTypes {
     }
 
     /**
-     * Truncates a column value to an integer, and checks that the result is between {@code least} and {@code most},
+     * Truncates a column value to an integer, and checks that the result is between {@code min} and {@code max},
      * inclusive.
      */
     private static long integer(Object value, long min, long max) {

@@ -22,7 +22,10 @@ public final class LargeStack {
 
     private static final long IDLE_SECONDS = 10;
 
-    /** The pool of large-stack threads. It is unbounded, but has at most one busy thread for each waiting caller. */
+    /**
+     * The pool of large-stack threads. It needs no size limit: each caller blocks until its task is done, so there are
+     * never more busy threads than callers.
+     */
     private static final Executor POOL = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads("sql-stack"));
 

@@ -56,8 +56,9 @@ public final class StatusMapper {
     }
 
     /**
-     * Returns the gRPC status for an error kind of another exception class, such as {@code MvccException}, by finding
-     * the {@code DatastoreException.Kind} with the same name. A test checks that each name exists there.
+     * Returns the gRPC status of the {@code DatastoreException.Kind} that has the same name as {@code kind}. It is used
+     * for the error kinds of other exceptions, such as {@code MvccException}. A test checks that
+     * {@code DatastoreException.Kind} has all of their names.
      */
     private static Status byName(Enum<?> kind) {
         return of(DatastoreException.Kind.valueOf(kind.name()));
@@ -97,9 +98,9 @@ public final class StatusMapper {
     }
 
     /**
-     * Returns UNAVAILABLE for an error that affects only this member, so that the client retries on another member.
-     * Keeps Quorlite's own message, because clients treat etcd's messages as cluster-wide failures and would not try
-     * another member.
+     * Returns UNAVAILABLE for an error that affects only this member, so that the client retries on another member. The
+     * status keeps Quorlite's own message. If it had one of etcd's messages, clients would assume a cluster-wide
+     * failure and would not try another member.
      */
     private static Status servedElsewhere(DatastoreException refused) {
         return Status.UNAVAILABLE.withDescription(refused.getMessage());

@@ -103,8 +103,8 @@ public final class HolderObserver {
     }
 
     /**
-     * Records the key of the election's new leader, or null if there is none, and drops the buffered watch events. The
-     * next watch delivers the relevant ones again.
+     * Records the key of the election's new leader; null means that there is no leader. Also drops the buffered watch
+     * events. No needed event is lost, because the next watch starts after the last reported revision.
      */
     private void follow(@Nullable Bytes newHolder) {
         holder = newHolder;

@@ -28,9 +28,9 @@ final class NextChange implements WatchSink {
     }
 
     /**
-     * Returns the events of the watched keys' next change, as complete revisions in order, or an empty list if the
-     * watch's start revision has been compacted. Completes on {@code executor}, so that the thread that dispatches
-     * watch events is not blocked.
+     * Returns a future for the events of the next change to the watched keys. The events are in order, and no revision
+     * is split. The list is empty if the watch's start revision has been compacted. Completes on {@code executor}, so
+     * that the thread that dispatches watch events is not blocked.
      */
     CompletableFuture<List<KeyEvent>> events(Executor executor) {
         return result.whenCompleteAsync((events, failure) -> stream.close(), executor);

@@ -88,7 +88,7 @@ public final class WaitQueue {
     record View(long revision, List<KeyValue> predecessor) {}
 
     /**
-     * Reads the key that is directly ahead of the entry {@code place} in the wait queue.
+     * Reads the key that is directly ahead of {@code entry} in the wait queue.
      *
      * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's own key has been deleted.
      */
@@ -116,7 +116,7 @@ public final class WaitQueue {
     }
 
     /**
-     * Sets the value of the queue entry {@code place}, as in an election's Proclaim, and completes with the store's
+     * Sets the value of the key of {@code entry}, as in an election's Proclaim, and completes with the store's
      * revision.
      *
      * <p>Fails with {@link DatastoreException.Kind#KEY_NOT_FOUND} if the entry's key has been deleted.
@@ -134,8 +134,8 @@ public final class WaitQueue {
     }
 
     /**
-     * Removes the entry {@code place} from the wait queue by deleting its key, if the key still exists. Completes with
-     * the store's revision.
+     * Removes {@code entry} from the wait queue by deleting its key, if the key still exists. Completes with the
+     * store's revision.
      */
     public CompletableFuture<Long> leave(QueueEntry entry) {
         Op deletion = new Op.DeleteRange(KeyRange.single(entry.key()), false);

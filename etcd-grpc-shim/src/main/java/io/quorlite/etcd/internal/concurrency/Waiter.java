@@ -69,8 +69,8 @@ public final class Waiter {
     }
 
     /**
-     * Records that the client is being notified that it holds the lock, so that a later {@link #cancel} no longer
-     * releases the lock. Returns false if the wait has already been cancelled.
+     * Marks the lock as handed to the client; call it just before sending the success response. A later {@link #cancel}
+     * then no longer releases the lock. Returns false if the wait has already been cancelled.
      */
     public boolean markReported() {
         toLeave = null;

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Alarm RPC of etcd's Maintenance service. As in etcd, every member reports the alarms of all members. An alarm
- * that a member raises automatically is also cleared automatically. If a client clears such an alarm, it gets etcd's
- * response, but the alarm reappears while its cause persists. Thread-safe.
+ * that a member detects about itself, such as a full disk, is cleared automatically when its cause is gone. A client's
+ * request to clear such an alarm gets etcd's usual response, but the alarm is reported again while its cause persists.
+ * Thread-safe.
  */
 final class AlarmService {
     /**

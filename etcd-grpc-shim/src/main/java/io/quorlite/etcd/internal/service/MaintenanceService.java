@@ -46,8 +46,8 @@ import java.util.regex.Pattern;
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /**
-     * The maximum number of threads that stream snapshots to clients. The store's own limit on concurrent snapshots is
-     * lower, so a client normally gets the store's error first.
+     * The maximum number of threads that stream snapshots to clients. Clients rarely reach this limit, because the
+     * store allows fewer concurrent snapshots and rejects further requests first.
      */
     private static final int SNAPSHOT_THREADS_MAX = 4;
 

@@ -45,8 +45,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean requestDue;
     /**
-     * The store's side of this watch stream, set by {@link #start} before the first request is read. Null until then,
-     * even if the store calls {@link #fail} while it opens the stream.
+     * The store's stream, which handles this client's watch requests. {@link #start} sets it before the first request
+     * is read. It is still null if the store calls {@link #fail} while the stream is being opened.
      */
     private volatile @Nullable WatchStream watches;
 

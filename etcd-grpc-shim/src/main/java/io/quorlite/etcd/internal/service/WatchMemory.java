@@ -38,8 +38,8 @@ final class WatchMemory {
     }
 
     /**
-     * The size of one batch of encoded watch events, with a count of the client queues that hold the batch. The size
-     * counts against the memory limit while at least one queue holds the batch.
+     * The memory of one batch of encoded watch events, which several clients' queues may share. It counts once against
+     * the memory limit, for as long as any queue holds the batch.
      */
     private final class Allocation implements EncodedReply.Lender {
         private final long size;

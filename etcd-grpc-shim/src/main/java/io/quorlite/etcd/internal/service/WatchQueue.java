@@ -150,8 +150,9 @@ final class WatchQueue {
     }
 
     /**
-     * Returns whether to run the {@code onCapacity} callback now, and if so clears the request for it. Returns true
-     * only when the queue is at most half full, so that the store is not notified after every response.
+     * Returns whether to run the {@code onCapacity} callback now, and if so clears {@code capacityAwaited}. The
+     * callback tells the store that this queue has capacity again. It is delayed until the queue is at most half full,
+     * so that the store is not notified after every response.
      */
     private synchronized boolean takeCapacityAwaited() {
         boolean call = capacityAwaited && !closed && bytes <= bytesMax / 2 && !memory.isFull();

@@ -79,9 +79,10 @@ public final class WatchService implements BindableService {
     }
 
     /**
-     * Frees memory held for watch clients that have stopped reading; must be called once a second. While the shared
-     * memory for queued events is low, closes the streams whose clients have read nothing for {@link #STALLED_CHECKS}
-     * calls, largest queue first. Those clients resume after the last event they read.
+     * Frees memory held for watch clients that have stopped reading; must be called once a second. A client counts as
+     * stalled if it has read nothing during {@link #STALLED_CHECKS} consecutive calls of this method. While the shared
+     * memory for queued events is low, closes the streams of stalled clients, largest queue first. Those clients resume
+     * after the last event they read.
      */
     public void closeStalledStreams() {
         List<Stalled> stalled = open.stream()

@@ -37,9 +37,9 @@ public final class ClientConnection {
     public static final int ONLY_STREAM = 0;
 
     /**
-     * The response size from which the server checks that the client is reading that particular response. Checking only
-     * the connection is not enough, because a client may keep reading other streams and leave one large response
-     * unread.
+     * The size in bytes from which a response counts as large. The server checks separately for each large response
+     * that the client is reading it. Checking only the connection is not enough, because a client may keep reading
+     * other streams and leave one large response unread.
      */
     private static final int LARGE_BYTES = 64 << 10;
 
@@ -64,8 +64,7 @@ public final class ClientConnection {
     }
 
     /**
-     * Creates the state of a client connection, and registers it with the response memory limiter {@code all} until the
-     * channel closes.
+     * Creates the state of a client connection, and registers it with {@code responseMemory} until the channel closes.
      *
      * @param http2 the connection's HTTP/2 handler; null for an HTTP/1.1 connection
      */

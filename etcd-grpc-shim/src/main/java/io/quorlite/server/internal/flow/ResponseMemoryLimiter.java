@@ -28,8 +28,8 @@ public final class ResponseMemoryLimiter {
                     + " not read; reconnect and read responses promptly";
 
     /**
-     * When memory is low, clients that have stopped reading are disconnected until the limit divided by this value (one
-     * quarter) is free.
+     * The divisor of the memory limit that gives the amount to keep free: 4 means a quarter. When memory is low,
+     * clients that have stopped reading are disconnected until that amount is free.
      */
     private static final int FREED_DIVISOR = 4;
 
@@ -102,9 +102,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Disconnects clients that have stopped reading their responses, if memory is low; must be called once a second. It
-     * selects the clients that have read nothing for {@link ClientConnection#STALLED_CHECKS} calls, those with the most
-     * unread bytes first.
+     * Disconnects stalled clients if memory is low, those with the most unread bytes first; must be called once a
+     * second. A client counts as stalled if it has read none of its responses during
+     * {@link ClientConnection#STALLED_CHECKS} consecutive calls of this method.
      */
     public void evictStalledClients() {
         List<Stalled> stalled = connections.stream()

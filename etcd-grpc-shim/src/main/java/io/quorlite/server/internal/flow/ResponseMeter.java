@@ -96,9 +96,8 @@ public final class ResponseMeter {
         }
 
         /**
-         * Sends the response, and only then adds its size to the call's unread bytes. Sending returns a range
-         * response's pooled buffers, which count against the same memory limit, so this order avoids counting the
-         * response twice.
+         * Sends the response, and only then adds its size to the call's unread bytes. This order avoids counting a
+         * range response twice: its pooled buffers count against the same memory limit until sending releases them.
          */
         @Override
         public void sendMessage(R message) {

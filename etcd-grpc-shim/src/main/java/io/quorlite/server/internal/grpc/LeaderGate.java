@@ -28,8 +28,9 @@ final class LeaderGate {
     private static final int TIMEOUTS_MAX = 3;
 
     /**
-     * The minimum interval between checks for a leader, equal to etcd's default election timeout. A store with a
-     * shorter election timeout gets this interval too, because on a busy machine its elections take just as long.
+     * The minimum interval between checks for a leader, equal to etcd's default election timeout. The minimum applies
+     * even if the store's election timeout is shorter, because a short timeout does not make elections faster on a busy
+     * machine.
      */
     private static final long INTERVAL_MILLIS_MIN = 1_000;
 

@@ -57,8 +57,8 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private boolean begun;
     private int sent;
     /**
-     * The bytes by which the unsent responses are larger as JSON than as protobuf. This class adds them to the
-     * connection's unread bytes, because {@link ResponseMeter} counts only the protobuf size.
+     * The JSON size minus the protobuf size of the unsent responses, in bytes. {@link ResponseMeter} counts only the
+     * protobuf size against the memory limit, so this class adds the difference to the connection's unread bytes.
      */
     private long uncounted;
 

@@ -14,8 +14,8 @@ public record HostLimits(int sessionsMax, long bytesMax, Duration idle) {
     private static final int SESSIONS_MAX = 1_000;
 
     /**
-     * The heap budgeted for each remote SQL session. The maximum heap divided by this value gives the session limit,
-     * because each session may occupy a thread while it runs a call.
+     * The heap budgeted for each remote SQL session. The session limit is derived by dividing the maximum heap by this
+     * value. Sessions need a limit because each may occupy a thread while it runs a call.
      */
     private static final int SESSION_BYTES = 512 << 10;
 

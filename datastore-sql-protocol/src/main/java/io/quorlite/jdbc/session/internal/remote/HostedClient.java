@@ -109,8 +109,8 @@ public final class HostedClient implements AutoCloseable {
     }
 
     /**
-     * Returns the session that a request with call number 1 opens, creating the session if necessary. Returns null if
-     * the request was delayed and its session is already closed.
+     * Returns the session that {@code request}, the first call of a session, names. Creates the session if it does not
+     * exist yet. Returns null if the request arrived late, after its session was closed.
      */
     private @Nullable HostedSession open(RemoteRequest request) throws SessionException {
         HostedSession known = find(request.session());

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class HostedSession {
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
-    /** The size up to which a response is kept after it was sent, so that the client can request it again. */
+    /**
+     * The size in bytes of the largest response that the server keeps after sending it. The client can poll for a kept
+     * response again if the first reply is lost.
+     */
     private static final int KEPT_BYTES_MAX = 4 << 10;
 
     /**
@@ -116,7 +119,7 @@ final class HostedSession {
 
     /**
      * Handles a client's poll for the response to call {@code number}. Returns the chunk that starts at byte offset
-     * {@code have}, or {@code RUNNING} if the call does not finish within {@code waitMillis}. Reports
+     * {@code receivedBytes}, or {@code RUNNING} if the call does not finish within {@code waitMillis}. Reports
      * {@code NEVER_CAME} for a call that has not arrived, and {@code GONE} for a response that is no longer stored.
      */
     synchronized CompletableFuture<byte[]> poll(long number, int receivedBytes, int waitMillis) {
@@ -246,7 +249,8 @@ final class HostedSession {
 
     /**
      * Closes a cursor in the background, so that its resources are not held until the client's next call. Does nothing
-     * while a call is running, which is safe because the client's next call lists the cursor to close again.
+     * while a call is running. The cursor is still closed then, because the client repeats the close request in its
+     * next call.
      */
     synchronized void discard(long cursor) {
         if (running || closed || cursorsToClose.size() >= CURSORS_TO_CLOSE_MAX) {

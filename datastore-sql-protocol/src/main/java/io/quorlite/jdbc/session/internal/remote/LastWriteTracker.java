@@ -29,10 +29,10 @@ final class LastWriteTracker {
     }
 
     /**
-     * Checks that a request does not read a {@code last_insert_rowid()} or {@code changes()} value that was lost when
-     * the session was reopened.
+     * Checks that the server can still answer the request's calls of {@code last_insert_rowid()} and {@code changes()}.
+     * The server loses both values when the session is reopened, for example after a leader change.
      *
-     * @throws SessionException if the request reads such a value
+     * @throws SessionException if the request would read a lost value
      */
     void checkAvailable(Request request) throws SessionException {
         if (!rowidForgotten && !changesForgotten) {

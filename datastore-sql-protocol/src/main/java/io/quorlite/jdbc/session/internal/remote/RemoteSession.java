@@ -68,8 +68,8 @@ public final class RemoteSession implements Session {
     private boolean begunExplicitly;
 
     /**
-     * Whether the session may have been reopened on another member, which may not yet have applied the writes that the
-     * session has made or seen.
+     * Whether the session may have been reopened on another member. That member may not yet have applied all writes
+     * that the session has made or seen.
      */
     private boolean hostMayHaveChanged;
 
@@ -229,8 +229,8 @@ public final class RemoteSession implements Session {
 
     /**
      * Converts a client-side cursor id to the server's id for that cursor. Returns {@link Page#END} if the cursor was
-     * opened before the session was reopened. The sign is preserved, because a follower uses negative ids for the
-     * cursors that it has open on the leader.
+     * lost because the session has since been reopened. The sign is preserved, because a server that is a Raft follower
+     * uses negative ids for cursors whose rows it fetches from the leader.
      */
     private long serverCursorId(long cursor) {
         return Math.abs(cursor) <= cursorOffset ? Page.END : cursor - Long.signum(cursor) * cursorOffset;

@@ -50,7 +50,7 @@ record Reply(Kind kind, int length, byte[] part, @Nullable SessionException reje
         return out.toBytes();
     }
 
-    /** Encodes a reply with the chunk of a response that starts at offset {@code have}. */
+    /** Encodes a reply with the chunk of {@code response} that starts at byte {@code offset}. */
     static byte[] answer(byte[] response, int offset) {
         int from = Math.min(offset, response.length);
         return new MessageWriter(PART_BYTES + RemoteRequest.HEADER_BYTES)

@@ -23,7 +23,8 @@ final class RequestEffects {
 
     /**
      * Returns whether a response to this request proves that the serving member has applied all previously acknowledged
-     * writes. That holds for a request that only reads, unless its transaction is immediate or allows stale reads.
+     * writes. Only a read-only request gives that proof, and only if its transaction neither allows stale reads nor
+     * begins with {@code BEGIN IMMEDIATE}.
      *
      * @param transaction the settings of the transaction that this request starts
      */

@@ -28,8 +28,8 @@ public final class SessionHost implements AutoCloseable {
     private static final int THREADS_PER_SESSION = 3;
 
     /**
-     * Extra pool capacity for threads that have sent their response but are not idle yet. Without it, a client's
-     * immediate next call could find the pool exhausted and be rejected.
+     * The number of extra threads that the pool allows, to cover threads that have sent a response but are not idle
+     * yet. Without this margin, a client that calls again immediately could find the pool exhausted and be rejected.
      */
     private static final int THREADS_RETURNING = 64;
 
