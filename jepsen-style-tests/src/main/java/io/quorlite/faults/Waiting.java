@@ -16,8 +16,8 @@ public final class Waiting {
     private Waiting() {}
 
     /**
-     * Polls until the condition {@code level} returns true. An exception counts as false, and the last poll's exception
-     * is reported in a failure.
+     * Polls until {@code condition} returns true. An exception counts as false. If the last poll threw, the timeout
+     * error reports its exception.
      *
      * @throws AssertionError after {@code limit}; an {@link InconclusiveError} if every poll threw and the last one
      *     found the node unreachable

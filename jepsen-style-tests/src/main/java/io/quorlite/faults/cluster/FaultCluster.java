@@ -29,7 +29,7 @@ public final class FaultCluster implements Worker.Cluster, AutoCloseable {
     private static final long DISK_BYTES = 256L << 20;
     /**
      * The size of a node's file system in a cluster that is created with {@code init} and {@code join}. Those commands
-     * require more free space than {@code DISK_BYTES} leaves.
+     * require more free space than a file system of the usual size, {@code DISK_BYTES}, has.
      */
     private static final long JOINING_DISK_BYTES = 384L << 20;
 

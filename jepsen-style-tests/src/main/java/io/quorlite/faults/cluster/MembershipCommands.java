@@ -123,7 +123,8 @@ public final class MembershipCommands {
     }
 
     /**
-     * Rejoins a removed node with an empty data directory, so that it needs a snapshot.
+     * Joins a removed node to the cluster again. The node starts with an empty data directory and therefore needs a
+     * snapshot.
      *
      * @throws AssertionError if the join does not succeed within a minute
      */

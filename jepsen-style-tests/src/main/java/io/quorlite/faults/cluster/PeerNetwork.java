@@ -102,8 +102,9 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /**
-     * Returns the node index of the member with this id, waiting up to 5 s for it to be known. The proxy learns an id
-     * when a peer first connects to that member, which peers do at startup.
+     * Returns the node index of the member with this id, waiting up to 5 s for the proxy to learn the id. The proxy
+     * learns a member's id from the first connection that a peer opens to the member. Peers open these connections at
+     * startup.
      */
     private int awaitMember(long id) throws InterruptedException, IOException {
         for (int i = 0; i < 500 && !closed; i++) {

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a list transaction: an append to the list {@code key}, or a read of it. Immutable.
+ * One step of a transaction in the list-append workload: an append to the list {@code key}, or a read of that list.
+ * Immutable.
  *
  * @param element the appended element, unique per key within the run; null for a read
  * @param read the list's contents; null for an append or a read without a response

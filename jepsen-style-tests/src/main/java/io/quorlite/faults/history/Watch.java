@@ -18,7 +18,7 @@ public record Watch(int id, String node, WatchSpec spec, int openedIndex, List<M
             return heard.events();
         }
 
-        /** Returns the revision of the first event. */
+        /** Returns the revision of the first event in this watch message. */
         public long firstRevision() {
             return events().get(0).revision();
         }

@@ -4,7 +4,8 @@ package io.quorlite.faults.history;
  * The parameters of a watch. Immutable.
  *
  * @param startRevision the first revision to deliver, or 0 to start after the watch's creation
- * @param fragment whether a revision's events may be split over several messages, of which all but the last are marked
+ * @param fragment whether a revision's events may be split over several messages; every such message except the last
+ *     has etcd's {@code fragment} flag set
  */
 public record WatchSpec(
         RecordedRange range, long startRevision, boolean prevKv, boolean noPut, boolean noDelete, boolean fragment) {

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param name a hyphenated name
  * @param does a description of the bug
- * @param nodes the cluster size; 1 if the bug needs no faults, because a single node starts faster
- * @param everywhere whether all nodes are mutated, or only the first
+ * @param nodes the cluster size; 1 if the bug shows without injected faults, because a single node starts faster
+ * @param everywhere true if all nodes have the bug; false if only the first node has it
  * @param seconds the duration of load and faults per attempt
  */
 public record Mutant(

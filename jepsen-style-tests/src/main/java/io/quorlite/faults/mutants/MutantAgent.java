@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The Java agent that injects a mutant's bug into a node. Its argument is the mutant's name. */
 public final class MutantAgent {
-    /** The prefix of the line that the agent logs for each class that it modified. The class name follows. */
+    /**
+     * The prefix of the log line for each class that this Java agent modified to inject a bug. The class name follows
+     * the prefix.
+     */
     public static final String CHANGED = "mutant: changed ";
 
     /**
-     * The prefix of the line that the agent logs for a class that it could not modify. The harness then fails the run,
-     * because the bug was not injected.
+     * The prefix of the log line for a class that this Java agent could not modify. The test harness fails a run whose
+     * logs contain such a line, because the bug was not injected.
      */
     public static final String FAILED = "mutant: FAILED ";
 

@@ -122,9 +122,9 @@ final class WatchMutants {
     }
 
     /**
-     * Byte Buddy advice that advances the revision of the {@code WatchHub}, which dispatches events to watches, without
-     * publishing the skipped events. It uses reflection, because a direct reference would load that class before the
-     * agent can modify it.
+     * Byte Buddy advice that advances the revision of the {@code WatchHub} (the dispatcher of events to watches) but
+     * drops the events of the skipped revisions. It uses reflection, because a direct reference would load
+     * {@code WatchHub} before the Java agent can modify it.
      */
     static final class Advanced {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)

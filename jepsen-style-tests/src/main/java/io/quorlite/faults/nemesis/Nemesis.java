@@ -87,8 +87,9 @@ public final class Nemesis {
     }
 
     /**
-     * Sleeps for {@code millis}, and returns true immediately once {@link #stop} is called. Stopping shortens only
-     * these sleeps, so a fault is never left half injected or half healed.
+     * Sleeps for {@code millis} or until {@link #stop} is called, and returns whether it was called. Stopping cuts
+     * short these sleeps but never the injection or healing of a fault, so no fault is left half injected or half
+     * healed.
      */
     private boolean sleepUnlessStopped(long millis) throws InterruptedException {
         return stopped.await(millis, TimeUnit.MILLISECONDS);

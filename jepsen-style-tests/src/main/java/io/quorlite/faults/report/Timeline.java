@@ -31,8 +31,14 @@ record Timeline(
     private static final int TEXT_MAX = 240;
 
     /**
-     * One operation as a bar on the timeline. The names are short to keep the JSON small: lane (row), from, to,
-     * outcome, history line of the call, and tooltip text.
+     * One operation as a bar on the timeline. The component names are short to keep the JSON small.
+     *
+     * @param l the lane (row)
+     * @param f the start time in milliseconds
+     * @param t the end time in milliseconds
+     * @param o the outcome
+     * @param n the history line of the call
+     * @param s the tooltip text
      */
     record Bar(int l, double f, double t, int o, int n, String s) {}
 

@@ -21,7 +21,7 @@ public final class FinalReads {
     private FinalReads() {}
 
     /**
-     * Reads and hashes all {@code nodes}, then waits for the watches.
+     * Reads and hashes all keys on each of {@code nodes}, then waits for the watches to catch up.
      *
      * @return an INVALID verdict for each failed read, and for watches that did not catch up
      */

@@ -40,9 +40,9 @@ public final class MutantHunt {
     }
 
     /**
-     * The result of testing whether the checkers detect one injected bug.
+     * The result of testing whether the checkers detect one injected bug (a mutant).
      *
-     * @param checkers the checkers that reported INVALID; empty if the mutant went undetected
+     * @param checkers the checkers that reported INVALID; empty if the bug went undetected
      * @param cell the parameters of the last run
      * @param millis the time from the start of the first run to the verdict
      */

@@ -36,8 +36,8 @@ final class ResultsTable {
     }
 
     /**
-     * Returns the fault name that labels the entry's row in the table of faults by workloads. It omits the
-     * {@code members} fault that the membership workload always includes.
+     * Returns the fault name that labels the entry's row in the results table, which has a row per fault and a column
+     * per workload. The name omits the {@code members} fault, which the membership workload always includes.
      */
     private static String fault(Ledger.Entry entry) {
         if (!entry.workload().equals(Workload.MEMBERSHIP.argument())) {

@@ -80,8 +80,9 @@ public final class Run {
     }
 
     /**
-     * Runs the workload and faults of {@code cell} on a new cluster, and checks the history.
+     * Runs a workload with faults on a new cluster, and checks the history.
      *
+     * @param cell the run's parameters, such as the workload and the faults
      * @param launcher the {@code node-agent} launcher
      * @param folder an empty folder for the run's output
      */
@@ -90,8 +91,10 @@ public final class Run {
     }
 
     /**
-     * Runs the workload and faults of {@code cell} on a new cluster with the bug of {@code mutant} injected, or on
-     * unmodified nodes if {@code mutant} is null.
+     * Runs a workload with faults on a new cluster, and checks the history.
+     *
+     * @param cell the run's parameters, such as the workload and the faults
+     * @param mutant the bug to inject, or null to run unmodified nodes
      */
     static Result of(Cell cell, @Nullable Mutant mutant, Path launcher, Path folder)
             throws IOException, InterruptedException {
@@ -123,7 +126,10 @@ public final class Run {
         return result;
     }
 
-    /** Returns node options for frequent snapshots and a short log tail, so that a lagging node needs a snapshot. */
+    /**
+     * Returns node options that make snapshots frequent and keep few Raft log entries after a compaction, so that a
+     * lagging node needs a snapshot to catch up.
+     */
     private static List<String> options(Cell cell) {
         Random random = new Random(cell.seed());
         return List.of(
@@ -221,8 +227,8 @@ public final class Run {
     }
 
     /**
-     * Returns an INVALID verdict named {@code survival} if nodes exited after all faults were healed. Unlike a recovery
-     * timeout, such an exit cannot be caused by a busy machine.
+     * Returns an INVALID verdict named {@code survival} if nodes exited after all faults were healed. This verdict is
+     * separate from the recovery timeout, because an overloaded test machine can cause a timeout but not an exit.
      */
     private List<Verdict> exitedNodes(FaultCluster cluster) {
         List<String> ended = healthy(cluster).stream()

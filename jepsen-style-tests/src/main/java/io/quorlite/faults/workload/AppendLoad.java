@@ -71,8 +71,8 @@ final class AppendLoad implements Load {
     }
 
     /**
-     * Simulates a list transaction on the lists in {@code found}, and returns its steps with their read results. Stores
-     * the modified lists in {@code written}.
+     * Simulates a transaction's reads and appends on the lists in {@code found}, and returns its steps with their read
+     * results. Stores the modified lists in {@code written}.
      */
     private static List<ListStep> played(
             List<ListStep> steps, Map<String, RecordedKeyValue> found, Map<String, List<Long>> written) {

@@ -42,8 +42,8 @@ public final class Compactor {
     }
 
     /**
-     * Compacts the store to a random distance below the latest revision, but at least to {@code revisionMin}. Returns
-     * the compacted revision, or 0 if no compaction was acknowledged.
+     * Compacts the store to a revision a random distance below the latest, or to {@code revisionMin} if that is higher.
+     * Returns the compacted revision, or 0 if no compaction was acknowledged.
      */
     private long compact(long revisionMin) throws InterruptedException {
         Worker.Result read =

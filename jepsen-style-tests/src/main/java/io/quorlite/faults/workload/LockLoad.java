@@ -73,8 +73,8 @@ final class LockLoad implements Load {
     }
 
     /**
-     * Returns the response that records a lock as held for one lease TTL. The lease cannot expire sooner, because the
-     * recorded operation began before the lease request was sent.
+     * Returns the response for a lock that the owner may rely on for one lease TTL, measured from the start of the
+     * recorded lock operation. The lease cannot expire sooner, because its grant or renewal was sent after that start.
      */
     private static Response held(long fence) {
         return new Response.LockHeld(fence, TimeUnit.SECONDS.toNanos(TTL_SECONDS));

@@ -16,9 +16,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 
 /**
- * The restore workload. Clients write unique keys and read all keys. Meanwhile an operator alternates between two
- * actions: restoring an empty backup and then importing an etcd snapshot, and restoring a backup with data. Directly
- * after each command, it reads, hashes and watches at the revisions around the one that the command produced.
+ * The restore workload. Clients write unique keys and read all keys. Meanwhile a simulated operator alternates between
+ * two actions. One restores an empty backup and then imports an etcd snapshot; the other restores a backup with data.
+ * Directly after each command, the operator reads, hashes and watches at the revision that the command produced and at
+ * the adjacent revisions.
  */
 final class RestoreLoad implements Load {
     /**

@@ -34,10 +34,10 @@ public final class Watches {
     private int polls;
 
     /**
-     * Opens a watch on all keys on each node.
+     * Opens one watch per node that covers all keys.
      *
-     * @param ranges the key ranges for the additional watches
-     * @param othersMax the most additional watches at a time
+     * @param ranges the key ranges for the additional watches that {@code poll} opens at random
+     * @param othersMax the maximum number of additional watches that are open at once
      */
     public Watches(
             Worker.Cluster cluster, HistoryRecorder history, Random random, List<RecordedRange> ranges, int othersMax) {
@@ -52,8 +52,8 @@ public final class Watches {
     }
 
     /**
-     * Reopens the broken watches on all keys. If {@code more}, also opens and cancels random watches on key ranges, and
-     * requests progress notifications for them. Call it about every 100 ms.
+     * Reopens each node's all-keys watch if its stream has broken. If {@code more} is true, also opens and cancels
+     * random watches on key ranges, and requests progress notifications for them. Call it about every 100 ms.
      */
     public void poll(boolean more) {
         for (int node = 0; node < allKeyWatches.size(); node++) {
@@ -111,8 +111,8 @@ public final class Watches {
     }
 
     /**
-     * Waits until the watches on all keys of {@code nodes}, and all other open watches, have reported up to
-     * {@code revision}. Returns false on timeout.
+     * Waits until the watches have delivered all events up to {@code revision}. This covers the all-keys watch of each
+     * node in {@code nodes}, and every other open watch. Returns false on timeout.
      */
     public boolean settle(List<Integer> nodes, long revision, long seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -116,9 +116,9 @@ public final class ActivityLog implements AutoCloseable {
     }
 
     /**
-     * Returns the samples and events that are newer than the given step.
+     * Returns the metric samples and events that are newer than the given step (sampling interval).
      *
-     * @param after the last step that the caller has seen; 0 for none
+     * @param after the number of the last step that the caller has seen; 0 for none
      */
     public synchronized Activity since(long after) {
         List<Sample> newer = new ArrayList<>(samples);

@@ -6,14 +6,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a member should start the cluster's next scheduled backup. Followers have priority over the leader.
- * Among them, the member that took the last backup goes first, so that the backups stay on one host; the other members
- * take over some minutes later. Pure.
+ * Decides when a member should start the cluster's next scheduled backup. Followers have priority over the leader. The
+ * follower that took the last backup goes first, so that the backups stay on one host. If it does not start the backup,
+ * another member takes over some minutes later. Pure.
  */
 final class BackupTiming {
     /**
-     * The upper limit of the startup delay: the time after a node starts before it may take a backup. Half of that
-     * delay separates the start times of members with successive {@link Priority} values.
+     * The upper limit of the startup delay: the time after a node starts before it may take a backup. The startup delay
+     * also staggers the members: each lower {@link Priority} level waits an additional half of it.
      */
     private static final Duration STARTUP_DELAY_MAX = Duration.ofMinutes(10);
 
@@ -24,8 +24,8 @@ final class BackupTiming {
     private static final int STARTUP_DELAY_DIVISOR = 72;
 
     /**
-     * The minimum time by which a member waits longer than one with the next higher {@link Priority}, so that the
-     * preferred member has time to start the backup even if the interval is short.
+     * The minimum delay between the backup start times of successive {@link Priority} levels. It gives the preferred
+     * member time to start the backup first, even if the backup interval is short.
      */
     private static final Duration FAILOVER_DELAY_MIN = Duration.ofSeconds(3);
 
@@ -130,8 +130,8 @@ final class BackupTiming {
         /**
          * Returns the age of the event {@code what}, or null if {@code what} is null.
          *
-         * @param what the recorded event, such as the last successful backup; a value that differs from that of the
-         *     previous call is a new event
+         * @param what the recorded event, such as the last successful backup. It counts as a new event if it differs
+         *     from the value passed in the previous call.
          * @param wroteMillis the time of the event, by the wall clock of the member that recorded it
          */
         @Nullable Duration age(@Nullable Object what, long wroteMillis, long nowMillis, long nowNanos) {

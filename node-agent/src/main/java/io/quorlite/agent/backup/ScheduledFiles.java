@@ -60,7 +60,7 @@ public final class ScheduledFiles {
     }
 
     /**
-     * Deletes all except the newest {@code keep} backups. Never deletes {@code whole}, the backup that was just
+     * Deletes all except the newest {@code keep} backups. Never deletes {@code verified}, the backup that was just
      * verified.
      */
     void prune(int keep, Path verified) throws IOException {

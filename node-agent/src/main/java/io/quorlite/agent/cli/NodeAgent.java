@@ -95,7 +95,7 @@ public final class NodeAgent {
     private record Sub(String name, Class<?> type) {}
 
     /**
-     * Creates the picocli parser for a command line whose first argument is {@code word}. If that argument names a
+     * Creates the picocli parser for a command line that starts with {@code firstArgument}. If that argument names a
      * subcommand, only that subcommand is registered, because introspecting all of them would add 200 ms to startup.
      */
     static CommandLine parser(String firstArgument) {

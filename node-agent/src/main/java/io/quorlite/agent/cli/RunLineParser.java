@@ -39,7 +39,10 @@ public final class RunLineParser {
 
     private RunLineParser() {}
 
-    /** Runs the node and returns its exit code if this class can parse the command line, otherwise returns empty. */
+    /**
+     * Parses a {@code run} command line, runs the node and returns its exit code. Returns empty without running
+     * anything if the command line needs the full picocli parser.
+     */
     public static Optional<Integer> execute(Map<String, String> environment, String... arguments) {
         NodeRun run = read(environment, arguments);
         if (run == null) {

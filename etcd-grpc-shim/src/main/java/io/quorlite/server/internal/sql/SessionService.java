@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 /** The gRPC service for remote SQL sessions, with one stream per session. Thread-safe. */
 public final class SessionService implements BindableService {
     /**
-     * The maximum number of a client's requests that await a reply. A session has one SQL call at a time; the rest is
-     * for requests that overtake that call, such as cancellations.
+     * The maximum number of a client's requests that await a reply. A session runs one SQL call at a time. The
+     * remaining capacity is for requests that are handled while that call runs, such as cancellations.
      */
     private static final int WAITING_MAX = 8;
 

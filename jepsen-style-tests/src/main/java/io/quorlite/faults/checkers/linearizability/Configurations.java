@@ -21,8 +21,9 @@ final class Configurations<S> {
     private final Map<Key<S>, List<BitSet>> seen = new HashMap<>();
 
     /**
-     * Records a search configuration as visited. Returns false, and records nothing, if a visited configuration has the
-     * same completed calls and state, and used a subset of these calls of unknown outcome.
+     * Records a search configuration as visited, and returns true. Returns false and records nothing if a visited
+     * configuration makes this one redundant. That is the case if both have the same completed calls and state, and the
+     * visited one's calls of unknown outcome are a subset of {@code unknown}.
      */
     boolean add(BitSet completed, BitSet unknown, S state) {
         Key<S> probe = new Key<>(completed, state);

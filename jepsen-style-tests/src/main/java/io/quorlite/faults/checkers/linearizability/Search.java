@@ -133,8 +133,8 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Returns the index of the first call of unknown outcome, at or after {@code from}, that may be linearized next, or
-     * -1.
+     * Returns the index of the first call that has an unknown outcome and may be linearized next, searching from index
+     * {@code from}. Returns -1 if there is none.
      */
     private int nextUnknownToTry(int from, @Nullable Entry firstEnd) {
         int before = firstEnd == null
@@ -167,9 +167,12 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Returns whether the call of unknown outcome that was linearized last could be omitted, or moved after
-     * {@code call}, with the same result. The search also tries that order, so this branch can be pruned. Two calls of
-     * unknown outcome are never pruned because they commute: each order would be pruned in favour of the other.
+     * Returns whether this branch of the search is redundant and can be pruned. Let U be the call that was linearized
+     * last, if its outcome is unknown. The branch is redundant if omitting U, or moving U after {@code call}, also
+     * leads to the state {@code next}, because the search tries those orders too.
+     *
+     * <p>Moving U is not considered if {@code call} also has an unknown outcome. Otherwise, if the two calls commute,
+     * each of their two orders would be pruned in favour of the other.
      */
     private boolean lastUnknownWasNotNeeded(Call<I, O> call, S next) {
         Taken<S> last = taken.peek();

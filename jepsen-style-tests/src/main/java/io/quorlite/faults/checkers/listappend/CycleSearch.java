@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** A search for short cycles in a dependency graph, restricted to given edge kinds. Its only state is the graph. */
 final class CycleSearch {
     /**
-     * The most read-write (RW) edges that are tried per strongly connected component when searching for a cycle with
-     * exactly one RW edge. If none is found within this limit, a cycle is reported as the more general anomaly G2.
+     * The maximum number of read-write (RW) edges to try per strongly connected component in the search for a cycle
+     * with exactly one RW edge. If the search finds no such cycle within this limit, the component's cycle is reported
+     * as Adya's more general anomaly G2 (one or more RW edges).
      */
     private static final int SINGLE_TRIES_MAX = 500;
 

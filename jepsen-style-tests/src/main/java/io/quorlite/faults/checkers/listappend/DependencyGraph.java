@@ -102,7 +102,10 @@ final class DependencyGraph {
         }
     }
 
-    /** Returns the acknowledged appends that are missing from the longest list read, and so must follow it. */
+    /**
+     * Returns the acknowledged appends to the list {@code key} that no read observed, as a map from element to
+     * transaction. These appends must come after all elements of {@code order}, the longest value that was read.
+     */
     private Map<Long, ListTxns.Txn> unread(String key, List<Long> order) {
         Set<Long> read = Set.copyOf(order);
         SortedMap<Long, ListTxns.Txn> unread =

@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A strict serializability check of list transactions: there must be no cycle of write-write, write-read, read-write
- * and real-time edges. It reports the weakest violated guarantee, using Adya's names for anomalies.
+ * A strict serializability check of transactions that read lists and append to them: there must be no cycle of
+ * write-write, write-read, read-write and real-time edges. It reports the weakest violated guarantee, using Adya's
+ * names for anomalies.
  */
 public final class ListAppendChecker implements Checker {
     private static final Set<Kind> WW = EnumSet.of(Kind.WW);

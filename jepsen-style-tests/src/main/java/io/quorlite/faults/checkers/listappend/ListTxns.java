@@ -70,7 +70,10 @@ final class ListTxns {
         return ofKey == null ? null : ofKey.get(element);
     }
 
-    /** Describes the elements that two transactions appended, which make the check inconclusive. */
+    /**
+     * Returns a message for each list element that more than one transaction appended. The writer of such an element is
+     * ambiguous, which makes the check inconclusive.
+     */
     List<String> ambiguous() {
         return ambiguous;
     }

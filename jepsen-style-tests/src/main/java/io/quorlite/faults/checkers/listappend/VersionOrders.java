@@ -47,7 +47,10 @@ final class VersionOrders {
         return reads;
     }
 
-    /** Replays a transaction's steps, and checks each read against the earlier steps. */
+    /**
+     * Replays a transaction's steps, and checks that each read of a list agrees with the transaction's own earlier
+     * reads and appends.
+     */
     private void follow(ListTxns.Txn txn) {
         SortedMap<String, List<Long>> known = new TreeMap<>();
         SortedMap<String, List<Long>> own = new TreeMap<>();

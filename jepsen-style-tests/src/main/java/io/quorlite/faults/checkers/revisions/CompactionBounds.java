@@ -42,6 +42,8 @@ final class CompactionBounds {
     /**
      * Returns whether an operation's "compacted" or "future revision" error for {@code revision} is legitimate. Returns
      * true if the operation failed with any other error.
+     *
+     * @param seenBefore the highest revision that any client had observed before the operation began
      */
     boolean mayReject(Operation operation, long revision, long seenBefore) {
         boolean compacting = operation.request() instanceof StoreRequest.Compact;

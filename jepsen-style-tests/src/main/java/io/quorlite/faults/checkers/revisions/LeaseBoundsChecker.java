@@ -93,8 +93,8 @@ public final class LeaseBoundsChecker implements Checker {
     }
 
     /**
-     * Checks that no keys are attached to the lease in the latest revision that any client had observed when the lease
-     * had to be expired.
+     * Checks that the lease's keys were deleted by its expiry deadline, {@code dueNanos}. It inspects the latest
+     * revision that any client had observed by that time.
      */
     private static void checkKeysGone(
             History history, Replay replay, LeaseHistory leaseHistory, long dueNanos, Findings findings) {

@@ -12,14 +12,14 @@ import java.util.TreeMap;
 /** The latest time by which a lease must expire, allowing for the run's faults and elections. Immutable. */
 final class LeaseDeadline {
     /**
-     * How long the cluster is assumed to have had no leader before the history records a new one. If the old leader was
-     * killed earlier than that, the time of the kill is used instead.
+     * The assumed length of the period without a leader that precedes each new leader in the history. If the old leader
+     * was killed before this period, the period starts at the kill instead.
      */
     private static final long LEADERLESS_NANOS_MAX = 10_000_000_000L;
 
     /**
-     * An interval (a fault, an election or a renewal) during which the store may restart the TTL of an unexpired lease,
-     * at the latest at {@code toNanos}.
+     * An interval during which the store may restart the TTL of an unexpired lease: a fault, an election or a renewal.
+     * The restart happens no later than {@code toNanos}.
      */
     private record Extension(long fromNanos, long toNanos) {}
 

@@ -11,9 +11,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The events of each revision, as reported by one unfiltered watch on all keys. Such watches are the sources from which
- * the checkers reconstruct the store's revision log. A dump of a node's log may also be recorded as such a watch.
- * Immutable.
+ * The events of each revision, as reported by one unfiltered watch on all keys. The checkers merge these sources to
+ * reconstruct the store's sequence of revisions. A dump of a node's log can be a source too, if it is recorded in the
+ * history as a watch. Immutable.
  *
  * @param from the watch's first revision
  * @param to the last revision that the watch has reported completely

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * A replay of a history's revisions, against which every call is checked. The constructor reports mismatches as
- * findings. Immutable afterwards.
+ * A replay of the store's revisions in a recorded history. The constructor checks every call against the replay, and
+ * reports mismatches as findings. Immutable after construction.
  */
 final class Replay {
     private final Findings findings;

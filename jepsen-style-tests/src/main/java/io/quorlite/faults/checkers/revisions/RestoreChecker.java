@@ -61,7 +61,10 @@ public final class RestoreChecker implements Checker {
         private final CompactionBounds compactions;
         /** The restore operations, by the revision at which the cluster continues after each. */
         private final NavigableMap<Long, Operation> restores = new TreeMap<>();
-        /** The import operations, by the starting revision of the restore that emptied the cluster for each. */
+        /**
+         * The import operations. A restore empties the cluster before each import; the map's key is the revision at
+         * which the cluster continued after that restore.
+         */
         private final Map<Long, Operation> imports = new HashMap<>();
 
         private final Map<String, Operation> puts = new HashMap<>();
@@ -219,7 +222,11 @@ public final class RestoreChecker implements Checker {
             }
         }
 
-        /** Checks that the watch had nothing to report from revision {@code from} up to, but not including, {@code to}. */
+        /**
+         * Checks a range of revisions for which the watch delivered no events: {@code from} inclusive to {@code to}
+         * exclusive. Adds a finding if the watch missed an acknowledged write in that range or continued across a
+         * restore.
+         */
         private void checkSkipped(Watch watch, long from, long to) {
             Long restored = restores.lowerKey(to);
             if (restored != null && from < restored) {

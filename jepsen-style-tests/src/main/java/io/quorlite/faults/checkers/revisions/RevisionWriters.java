@@ -50,7 +50,10 @@ final class RevisionWriters {
         return leaseEnds;
     }
 
-    /** Finds a writer for each revision that no acknowledged call has claimed. */
+    /**
+     * Attributes each revision that no acknowledged call wrote to a call of unknown outcome, or to the expiry or
+     * revocation of a lease. Adds a finding if neither explains the revision.
+     */
     void assignRest(List<Operation> operations, Findings findings) {
         List<Operation> unknown = operations.stream()
                 .filter(Operation::isInfo)
@@ -116,8 +119,8 @@ final class RevisionWriters {
     }
 
     /**
-     * Returns the id of the lease whose attached keys are exactly the keys that {@code revision} deletes, or 0 if there
-     * is none.
+     * Returns the id of the lease whose expiry or revocation would explain {@code revision}, or 0 if there is none. The
+     * revision must delete all keys attached to that lease and change nothing else.
      */
     private long leaseEndedAt(long revision) {
         List<RecordedEvent> events = log.events(revision);

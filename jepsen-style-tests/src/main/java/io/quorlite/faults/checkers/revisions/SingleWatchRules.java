@@ -169,8 +169,9 @@ final class SingleWatchRules {
     }
 
     /**
-     * Checks the reliable and resumable guarantees: the watch delivered exactly the log's matching events, from its
-     * start revision to its last reported revision.
+     * Checks etcd's "reliable" and "resumable" watch guarantees. The watch must have delivered exactly the store's
+     * events that match its key range and filters, from its start revision to its last reported revision, or to
+     * {@code completeTo} if that is higher.
      */
     private void checkReliable(long completeTo) {
         long last = Math.max(completeTo, lastReportedRevision());

@@ -36,9 +36,10 @@ public final class WatchRulesChecker implements Checker {
     }
 
     /**
-     * Returns the revision up to which open watches must have delivered all events: the last one observed before the
-     * run's final reads. Returns 0 if the run did not reach the phase in which all watches have caught up. Later
-     * revisions are excluded, because a lease may still expire after the run has stopped waiting for the watches.
+     * Returns the revision up to which open watches must have delivered all events: the last revision observed before
+     * the run's final reads. Returns 0 if the run did not reach the phase in which all watches have caught up. Later
+     * revisions are not required, because an expiring lease can still create one after the run has stopped waiting for
+     * the watches.
      */
     private static long settledRevision(History history, RevisionTimeline time) {
         int settled = phaseBefore(history, history.lines().size(), HistoryLine.Phase.SETTLED);

@@ -6,11 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member's status as the responding node sees it. Unknown values are null.
  *
- * @param role {@code voter}, {@code standby} or {@code spare}, or {@code joining} until the first role is assigned
+ * @param role {@code voter}, {@code standby} (a learner that is preferred for promotion), {@code spare} (any other
+ *     learner), or {@code joining} until the first role is assigned
  * @param state {@code healthy}, {@code degraded}, {@code down} or {@code unknown}
  * @param downMillis the time since the leader last heard from a member that is down
- * @param lagEntries the number of committed entries that the member has not applied or, if it does not respond, not
- *     received
+ * @param lagEntries the number of committed entries that the member has not applied; for a member that does not
+ *     respond, the number that it has not received
  * @param message a one-sentence description for operators
  */
 public record MemberStatus(
@@ -36,8 +37,9 @@ public record MemberStatus(
         @Nullable Boolean copying,
         String message) {
     /**
-     * Returns a copy of this status whose version, if it is unknown, is {@code told}: the binary version that the
-     * member last recorded in the cluster metadata.
+     * Returns a copy of this status that uses {@code recordedVersion} if the member's version is unknown.
+     *
+     * @param recordedVersion the binary version that the member last recorded in the cluster metadata
      */
     MemberStatus orVersion(@Nullable String recordedVersion) {
         return new MemberStatus(

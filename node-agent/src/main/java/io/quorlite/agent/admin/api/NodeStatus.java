@@ -110,7 +110,8 @@ public record NodeStatus(
     /**
      * The free space on a node's disk.
      *
-     * @param room the free-space level: {@code enough}, {@code scarce}, {@code full} or {@code none}
+     * @param room the free-space level: {@code enough}, {@code scarce} (low, but writes are accepted), {@code full}
+     *     (writes that grow the data are rejected) or {@code none} (all writes are rejected)
      */
     public record Disk(String room, long freeBytes, long totalBytes) {
         public boolean isScarce() {

@@ -103,6 +103,7 @@ public final class CertificateOperations {
     /**
      * A trusted CA.
      *
+     * @param pin the hash of the CA's public key
      * @param notAfter the expiry time in RFC 3339
      */
     public record AuthorityStatus(String pin, String subject, String notAfter) {}

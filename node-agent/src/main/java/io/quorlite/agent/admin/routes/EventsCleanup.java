@@ -38,8 +38,9 @@ public final class EventsCleanup {
     private static final int STEP_KEY_BYTES_MAX = 2 << 20;
 
     /**
-     * The number of Kubernetes events deleted per transaction. It stays below the limit of 128 operations per
-     * transaction, against which the nested transaction around each deletion also counts.
+     * The number of Kubernetes events deleted per transaction. It leaves a margin below the limit of 128 operations per
+     * transaction, because each deletion is wrapped in a nested transaction, and nested operations count toward that
+     * limit too.
      */
     private static final int BATCH_EVENTS = 100;
 

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The admin API routes that export all keys with their values, and the changes to them, as a series of
- * {@link KeyPage}s. Between pages the node holds no memory and no SQLite read transaction, which would keep the WAL
- * from being reset. Only one page is read at a time across all clients, and the route pauses after each page if the
- * store is being written to.
+ * {@link KeyPage}s. Between pages the node holds no memory for the export. It also holds no SQLite read transaction,
+ * because that would keep the WAL from being reset. Only one page is read at a time across all clients, and the route
+ * pauses after each page if the store is being written to.
  */
 public final class KeyRows {
     public static final String ROWS = "/v1/keys/rows";
@@ -111,8 +111,9 @@ public final class KeyRows {
     }
 
     /**
-     * Throws if the cluster has not reached {@code revision} yet. A watch from such a revision would only wait, and
-     * would block other clients' page reads meanwhile.
+     * Throws if the cluster has not reached {@code revision} yet. Pages of changes are read through a watch, one page
+     * at a time across all clients. A watch from a future revision would wait for events and block the other clients
+     * meanwhile.
      */
     private void requireReached(long revision) throws InterruptedException {
         if (revision > store.revision()) { // this member may just be lagging
@@ -128,8 +129,8 @@ public final class KeyRows {
     }
 
     /**
-     * Reads a page of the key changes between the revisions {@code from} and {@code to} in the request's query. The
-     * client took both revisions from earlier responses of this node, so this member has applied them.
+     * Reads a page of the key changes between the revisions {@code from} and {@code to} in the request's query. Clients
+     * take both revisions from this node's earlier responses, so this node has already applied them.
      */
     private Bytes changes(AdminRequest request) throws InterruptedException {
         long from = KeyRoutes.number(request, "from", 1);

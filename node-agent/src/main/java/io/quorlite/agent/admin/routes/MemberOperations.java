@@ -56,8 +56,8 @@ final class MemberOperations {
     /**
      * A request to set a member's role.
      *
-     * @param role {@code voter}, {@code standby} or {@code spare}, or {@code auto} to let the leader assign the role
-     *     automatically
+     * @param role {@code voter}, {@code standby} (a learner that is preferred for promotion), {@code spare} (any other
+     *     learner), or {@code auto} to let the leader assign the role
      */
     record RoleRequest(String role) {}
 

@@ -60,8 +60,8 @@ public final class AdminServer implements AutoCloseable {
     private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int CHUNK_BYTES_MAX = 8 << 10;
     /**
-     * The connection limit of each listener; further connections wait. The file descriptors for these connections are
-     * among those that the etcd server's connection limit leaves free for the datastore.
+     * The connection limit of each listener; further connections wait. The etcd server's own connection limit leaves
+     * some file descriptors free for the datastore, and admin connections use some of those.
      */
     private static final int CONNECTIONS_MAX = 64;
     /** The maximum number of TCP connections from callers that have not authenticated with a certificate. */

@@ -39,7 +39,7 @@ public final class StatusPage {
 
     private StatusPage() {}
 
-    /** One static file of the page. */
+    /** One static file of the web status page. */
     public record Part(String contentType, String text) {}
 
     public static void add(Routes routes, ActivityLog activity) {

@@ -46,7 +46,10 @@ final class Uploads {
             return channel;
         }
 
-        /** Returns the file's name, which {@link #fileOf} expects as the request body. */
+        /**
+         * Returns the uploaded file's name. The name replaces the upload as the request's body, and {@link #fileOf}
+         * resolves it to the file.
+         */
         String name() {
             return String.valueOf(file.getFileName());
         }

@@ -306,8 +306,9 @@ public final class RecoverCommand extends GroupCommand {
         }
 
         /**
-         * Returns the instructions for stopping and resetting the old cluster's other members. The caller prints them
-         * before starting the recovered node, because those members could cause a split brain even if that start fails.
+         * Returns the instructions for stopping and resetting the old cluster's other members. The caller prints the
+         * instructions before it starts the recovered node, so that the operator sees them even if the start fails. The
+         * other members could cause a split brain in either case.
          */
         private static String retirementInstructions(List<Member> leftBehind) {
             if (leftBehind.isEmpty()) {

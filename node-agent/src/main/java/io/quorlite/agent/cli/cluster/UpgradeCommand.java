@@ -108,8 +108,8 @@ public final class UpgradeCommand extends AgentCommand {
     }
 
     /**
-     * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If that is
-     * {@code upgrade run}, it is marked as meant for the nodes that still run the old version.
+     * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If the command is
+     * {@code upgrade run}, the text also says to run it on each node that still has the old version.
      */
     private static String suggestion(UpgradeStatus upgradeStatus) {
         return upgradeStatus.next().equals("upgrade run")

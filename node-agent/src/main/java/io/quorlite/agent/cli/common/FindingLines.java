@@ -13,7 +13,10 @@ import java.util.Map;
  * machine-readable format. Stateless.
  */
 public final class FindingLines {
-    /** The labels to display in place of a finding's name, which stays unchanged in the output forms for scripts. */
+    /**
+     * The labels that text output shows instead of the names of some diagnostic checks. JSON and YAML output keep the
+     * original names, because scripts may depend on them.
+     */
     private static final Map<String, String> LABELS = Map.of(UpgradeCheck.DISK_SPACE, "disk");
 
     private FindingLines() {}

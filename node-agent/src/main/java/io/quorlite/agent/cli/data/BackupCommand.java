@@ -413,7 +413,7 @@ public final class BackupCommand extends GroupCommand {
 
     /**
      * Returns a phrase that names the SQL databases of a backup, or gives their number if there are many. The phrase
-     * starts with {@code word}, and is empty if there are no databases.
+     * starts with {@code prefix}, and is empty if there are no databases.
      */
     private static String databases(String prefix, List<String> names) {
         if (names.isEmpty()) {

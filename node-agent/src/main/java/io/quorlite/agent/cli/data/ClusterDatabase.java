@@ -43,8 +43,8 @@ record ClusterDatabase(java.sql.Connection connection) implements Database {
     private static final long CONNECT_SECONDS_MAX = 600;
 
     /**
-     * The size in bytes up to which a CSV file for the SQL shell's {@code .import} is certain to fit into one
-     * replicated transaction.
+     * The size in bytes of the largest CSV file that the SQL shell's {@code .import} loads in one transaction. A file
+     * of this size is certain to fit into one replicated transaction.
      */
     private static final long TRANSACTION_BYTES_MAX = 16 << 10;
 

@@ -55,7 +55,7 @@ final class ClusterRestore {
      * Prepares an online restore of one backup file.
      *
      * @param displayPath the backup's path as the user gave it, for messages
-     * @param file the file to upload: {@code named} itself or its decrypted copy
+     * @param file the file to upload: the backup itself or its decrypted copy
      */
     ClusterRestore(AgentCommand command, Path displayPath, Path file) {
         this.command = command;

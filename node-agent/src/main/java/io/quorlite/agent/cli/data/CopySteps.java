@@ -42,8 +42,8 @@ final class CopySteps {
     /**
      * Prepares one import or export.
      *
-     * @param route identifies the source, target and key prefix; only a command with the same route can update the
-     *     target of a finished copy incrementally
+     * @param route identifies the source, target and key prefix. After a finished copy, a later command may copy just
+     *     the changes since then, but only if it has the same route.
      * @param nonEmptyTargetHint the hint to print if the target is not empty
      */
     CopySteps(AgentCommand command, Source source, CopyTarget target, String route, String nonEmptyTargetHint) {

@@ -72,8 +72,8 @@ final class InPlaceMove {
     }
 
     /**
-     * Moves the files of the data directory {@code root} into {@code aside}, then moves the files of {@code made} into
-     * {@code root}. The caller holds the data directory's lock.
+     * Moves the files of the data directory {@code root} into {@code aside}, then moves the files of {@code staging}
+     * into {@code root}. The caller holds the data directory's lock.
      *
      * @param aside the subdirectory of {@code root} to create for the old files
      * @param staging the subdirectory of {@code root} with the new files; null to leave {@code root} empty
