@@ -98,7 +98,8 @@ final class SnapshotSqlFiles implements Closeable {
         Path file = files.get(id);
         if (file == null) {
             throw new IllegalStateException(
-                    "the snapshot contains SQL database " + id + ", which its system records do not list");
+                    "the snapshot contains SQL database " + id + ", which its system records (cluster metadata) do"
+                            + " not list");
         }
         return file;
     }

@@ -119,7 +119,7 @@ public final class IndexQuota {
         return "the key index uses " + used + " bytes of the heap, and writes that grow it are rejected at "
                 + quota.bytes() + " bytes"
                 + (smallestHeap.equals(heap) ? "" : ", the limit of another member with a smaller heap")
-                + "; delete keys, compact, write one key and compact again, or restart each member"
-                + " with a heap of " + HeapLimits.heapFor(used) + " or more";
+                + "; delete keys, compact, write one key and compact again (to free the keys deleted last), or restart"
+                + " each member with a heap of " + HeapLimits.heapFor(used) + " or more";
     }
 }

@@ -92,7 +92,9 @@ public final class FormerMembers {
      */
     public CompletableFuture<Void> clear() {
         return clear(TRANSACTIONS_MAX).exceptionally(failure -> {
-            log.info("cannot delete the system records of removed members yet; will retry: {}", Reason.of(failure));
+            log.info(
+                    "cannot delete the system records (cluster metadata) of removed members yet; will retry: {}",
+                    Reason.of(failure));
             due.set(true);
             return null;
         });
@@ -103,7 +105,7 @@ public final class FormerMembers {
         try {
             left = remainingChanges();
         } catch (RuntimeException e) { // an unreadable record is no reason to stop serving
-            log.error("cannot delete the system records of removed members", e);
+            log.error("cannot delete the system records (cluster metadata) of removed members", e);
             return CompletableFuture.completedFuture(null);
         }
         if (left.isEmpty()) {

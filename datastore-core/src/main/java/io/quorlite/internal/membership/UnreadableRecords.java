@@ -29,7 +29,10 @@ final class UnreadableRecords {
         } catch (IllegalArgumentException e) {
             Long before = logged.put(record.name(), record.version());
             if (before == null || before != record.version()) {
-                log.warn("cannot decode the system record {}: {}", record.name(), e.getMessage());
+                log.warn(
+                        "cannot decode the system record {} in the cluster metadata: {}",
+                        record.name(),
+                        e.getMessage());
             }
             return Optional.empty();
         }

@@ -65,7 +65,7 @@ public record DatabaseRecord(String name, long id) {
     public static long decodeId(Bytes value) {
         String text = new String(value.unsafeArray(), StandardCharsets.US_ASCII);
         if (!text.startsWith(ID)) {
-            throw new IllegalStateException("invalid system record of an SQL database: " + text);
+            throw new IllegalStateException("invalid system record (cluster metadata) of an SQL database: " + text);
         }
         return Long.parseUnsignedLong(text.substring(ID.length()), 16);
     }

@@ -309,7 +309,7 @@ public final class TransactionState {
         }
         if (begun && abortCause == null && !session.inTransaction()) {
             abortCause = new SessionException(
-                    Condition.CONFLICT, "the database no longer has this transaction; nothing was committed");
+                    Condition.CONFLICT, "the database no longer has this transaction open; nothing was committed");
         }
         return responsive;
     }

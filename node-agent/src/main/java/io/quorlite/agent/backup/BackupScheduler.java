@@ -303,7 +303,7 @@ public final class BackupScheduler implements AutoCloseable {
                 var unused = commit(stored, new BackupState(state.last(), state.failure(), null));
             }
         } catch (ExecutionException | TimeoutException | DatastoreException e) {
-            LOG.debug("cannot release the claim on the scheduled backup; the claim will time out", e);
+            LOG.debug("cannot release this node's claim to create the scheduled backup; the claim will time out", e);
         }
     }
 

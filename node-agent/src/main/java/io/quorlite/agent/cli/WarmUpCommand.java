@@ -32,15 +32,15 @@ final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--commands",
             paramLabel = "DIRECTORY",
-            description = "Run only commands in this JVM, and nodes in separate processes, with their data in this"
-                    + " directory.")
+            description = "Warm up the CLI commands: run them in this JVM, and run nodes in separate processes, with"
+                    + " their data in this directory.")
     @Nullable Path commands;
 
     @Option(
             names = "--nodes",
             paramLabel = "DIRECTORY",
-            description = "Run only nodes in this JVM, and commands in separate processes, with their data in this"
-                    + " directory.")
+            description = "Warm up the nodes: run them in this JVM, and run CLI commands in separate processes, with"
+                    + " their data in this directory.")
     @Nullable Path nodes;
 
     @Option(

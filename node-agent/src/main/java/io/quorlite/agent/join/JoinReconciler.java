@@ -171,7 +171,8 @@ public final class JoinReconciler implements AutoCloseable {
         changes.addAll(new Revocations(records, clock).ofMember(joining.id(), "its join was taken back"));
         if (DatastoreWaits.awaitRepeatable(records.commit(new SystemTxn(conditions, changes)))) {
             LOG.info(
-                    "node {} did not finish joining in time: it was removed, and its use of token {} was refunded",
+                    "node {} did not finish joining in time: it was removed, and its use of token {} was refunded (it"
+                            + " no longer counts towards the token's limit)",
                     joining.name(),
                     joining.tokenId());
         }

@@ -130,7 +130,7 @@ public final class JoinTokens {
                     ExitCode.CONFLICT,
                     "TOO_MANY_TOKENS",
                     "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
-                    "A token counts until " + EXPIRED_RETENTION.toDays()
+                    "A token counts towards the limit until " + EXPIRED_RETENTION.toDays()
                             + " days after it expires. To list the tokens: node-agent token list");
         }
         for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible

@@ -276,8 +276,9 @@ public final class CopyTarget implements AutoCloseable {
                             ExitCode.CONFLICT,
                             "WRITTEN_TO",
                             "Another client has written to " + etcd.name()
-                                    + " during the copy, and its history was compacted, so the copy"
-                                    + " cannot tell whether it wrote " + entry.name() + ". Nothing was overwritten.",
+                                    + " during the copy, and the target's history was compacted, so the copy"
+                                    + " cannot tell whether that client was the one that wrote " + entry.name()
+                                    + ". Nothing was overwritten.",
                             "Copy again into an empty target.");
                 }
                 throw e;

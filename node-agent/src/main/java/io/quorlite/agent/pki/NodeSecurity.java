@@ -163,7 +163,9 @@ public final class NodeSecurity implements AutoCloseable {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
         if (records.get(denied).isPresent()) {
             SystemTxn txn = new SystemTxn(List.of(), List.of(new SystemTxn.Change(denied, null)));
-            DatastoreWaits.awaitOrThrowIo(records.commit(txn), "lifting the first member's revocation");
+            DatastoreWaits.awaitOrThrowIo(
+                    records.commit(txn),
+                    "removing this node, the new cluster's first member, from the certificate revocation list");
         }
     }
 

@@ -34,9 +34,11 @@ public final class RecordJson {
                 return value;
             }
         } catch (JsonParseException e) {
-            throw new IllegalArgumentException("the system record " + systemRecord.name() + " is corrupt", e);
+            throw new IllegalArgumentException(
+                    "the system record " + systemRecord.name() + " in the cluster metadata is corrupt", e);
         }
-        throw new IllegalArgumentException("the system record " + systemRecord.name() + " is empty");
+        throw new IllegalArgumentException(
+                "the system record " + systemRecord.name() + " in the cluster metadata is empty");
     }
 
     /** Returns the decoded record, or empty if it is missing or in a format that this version cannot read. */

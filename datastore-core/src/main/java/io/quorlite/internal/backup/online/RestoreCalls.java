@@ -210,7 +210,8 @@ public final class RestoreCalls {
                     Kind.MEMBERSHIP,
                     "no response from " + String.join(", ", plan.silent()) + ", which may still run version "
                             + version.current()
-                            + " and would be stopped by a restore; upgrade and start all members first. Nothing was changed");
+                            + " and would be stopped by a restore, which that version does not support; upgrade and"
+                            + " start all members first. Nothing was changed");
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new DatastoreException(

@@ -68,7 +68,8 @@ final class RestoreProposals {
             throw new DatastoreException(
                     Kind.OUTCOME_UNKNOWN,
                     "the outcome of the restore is unknown (" + e.getMessage()
-                            + "): the backup has been loaded once the cluster's revision is " + load.revision()
+                            + "): check the revision; the backup has been loaded once the cluster's revision is "
+                            + load.revision()
                             + " or above");
         }
     }

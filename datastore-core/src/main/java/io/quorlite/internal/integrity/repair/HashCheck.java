@@ -195,8 +195,8 @@ public final class HashCheck {
         log.error(
                 "{} has diverged from another member at or before log index {}, and {} of {} voters match"
                         + " its data: all writes are rejected. Start all members, then remove the diverged member"
-                        + " and let it join again. That is most likely the member that matches no other, unless the"
-                        + " others received their data from each other in a snapshot",
+                        + " and let it join again. The diverged member is most likely the one whose data matches no"
+                        + " other member's, unless the others received their data from each other in a snapshot",
                 name(member),
                 logIndex,
                 now.agreeingVoters(member, logIndex),

@@ -248,8 +248,8 @@ public final class Rebuild implements AutoCloseable {
             }
             if (System.nanoTime() - backoffEndNanos < 0
                     && state.divergedMarker().isSet()) {
-                logObstacle("this member diverged again soon after its last rebuild, so the next one is delayed;"
-                        + " check this machine for faults");
+                logObstacle("this member diverged again soon after its last rebuild, so the next rebuild from the"
+                        + " leader's snapshot is delayed; check this machine for faults");
                 return PAUSE_MILLIS;
             }
             long minimumIndex = applied.get();

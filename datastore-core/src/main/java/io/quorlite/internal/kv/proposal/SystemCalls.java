@@ -80,7 +80,7 @@ public final class SystemCalls implements SystemRecords {
             try {
                 listener.run();
             } catch (RuntimeException e) { // a listener's bug does not affect the replicated state
-                log.error("a listener for system records failed", e);
+                log.error("a listener for system records (cluster metadata) failed", e);
             }
         }
     }

@@ -45,7 +45,8 @@ public final class SqliteRecords {
             while (row.next()) {
                 SystemRecord record = new SystemRecord(row.getString(1), HistoryRow.bytes(row, 4), row.getLong(2));
                 if (row.getLong(3) != checksum.ofRecord(record)) {
-                    throw new CorruptDatabaseException("system record " + record.name() + " fails its checksum");
+                    throw new CorruptDatabaseException(
+                            "system record " + record.name() + " in the cluster metadata fails its checksum");
                 }
                 sum.add(row.getLong(3));
                 records.add(record);

@@ -217,7 +217,8 @@ final class Segment implements Closeable {
                 || record.recordBytes() != length
                 || !hasValidChecksum(record, bytes)) {
             throw new CorruptLogException("the Raft log segment " + path + " is corrupt at offset " + start + ", index "
-                    + index + ": the record was intact when it was written or when the log was opened");
+                    + index + ": the record is invalid now, although it was intact when it was written or when the log"
+                    + " was opened");
         }
         bytes.position(RecordHeader.BYTES).limit(RecordHeader.BYTES + record.payloadLength());
         return EntryCodec.decode(record, bytes);

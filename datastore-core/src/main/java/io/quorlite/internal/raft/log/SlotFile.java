@@ -110,7 +110,8 @@ final class SlotFile implements Closeable {
         if (firstSequence > 0 && secondSequence > 0) {
             if (Math.abs(firstSequence - secondSequence) != 1) {
                 throw new CorruptLogException(
-                        path + " is corrupt: its two slots have the non-consecutive sequence numbers " + firstSequence
+                        path + " is corrupt: its two slots (alternately written copies of its value) have the"
+                                + " non-consecutive sequence numbers " + firstSequence
                                 + " and " + secondSequence);
             }
             take(firstSequence > secondSequence ? first : second);
@@ -119,7 +120,8 @@ final class SlotFile implements Closeable {
         } else if (secondSequence > 0) {
             takeBesideTorn(second, first);
         } else {
-            throw new CorruptLogException(path + " is corrupt: neither of its two slots has a valid checksum");
+            throw new CorruptLogException(path + " is corrupt: neither of its two slots (alternately written copies of"
+                    + " its value) has a valid checksum");
         }
         // The slot may exist only in the page cache after a failed sync, so write it again before trusting it.
         put(sequence, payload);
@@ -131,8 +133,8 @@ final class SlotFile implements Closeable {
         // cannot be torn.
         if (sequence == 1 || other.getLong(END_MARK_AT) != endMark(sequence - 1)) {
             throw new CorruptLogException(
-                    path + " is corrupt: one of its two slots was written completely but fails its checksum (the"
-                            + " other has sequence number " + sequence + ")");
+                    path + " is corrupt: one of its two slots (alternately written copies of its value) was written"
+                            + " completely but fails its checksum (the other has sequence number " + sequence + ")");
         }
     }
 

@@ -234,7 +234,8 @@ public final class SnapshotStore implements SnapshotStorage {
                 return true;
             } catch (IOException e) {
                 failures.fatal(e);
-                setError(RaftError.EIO, "cannot write the snapshot record: %s", e.getMessage());
+                setError(
+                        RaftError.EIO, "cannot write the snapshot record (Raft snapshot metadata): %s", e.getMessage());
                 return false;
             }
         }

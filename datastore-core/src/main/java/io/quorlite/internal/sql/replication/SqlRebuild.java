@@ -173,7 +173,7 @@ public final class SqlRebuild implements AutoCloseable {
         }
         log.warn(
                 "{} resumes its SQL database {}: the majority of members match its result for commit"
-                        + " group {}, and the leader has diverged",
+                        + " group {} (a batch of transactions), and the leader has diverged",
                 name,
                 Long.toHexString(id),
                 difference.sequence());

@@ -209,7 +209,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
         if (opened.position().sequence() < position.sequence()) {
             markNeedsSnapshot("has applied only " + opened.position().sequence() + " of " + position.sequence()
-                    + " commit groups");
+                    + " commit groups (batches of transactions)");
         }
         if (leadingTerm.get() != 0) {
             opened.scheduler().open(leadingTerm.get());
@@ -327,7 +327,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         queue.add(index, 0, () -> {
             long applied = position().sequence();
             if (applied < groupCount) {
-                markNeedsSnapshot("has applied only " + applied + " of " + groupCount + " commit groups");
+                markNeedsSnapshot("has applied only " + applied + " of " + groupCount + " commit groups (batches of"
+                        + " transactions)");
             }
         });
     }
@@ -376,12 +377,14 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             long next = applied.sequence() + 1;
             if (group.sequence() > next) {
                 markNeedsSnapshot(
-                        "is missing the commit groups between " + applied.sequence() + " and " + group.sequence());
+                        "is missing the commit groups (batches of transactions) between " + applied.sequence() + " and "
+                                + group.sequence());
             } else if (group.sequence() == next && group.baseHash() != applied.hash()) {
                 // This is divergence, not a stale commit group from a deposed leader: that would have a lower sequence
                 // number.
                 markNeedsSnapshot(
-                        "has diverged: the leader built commit group " + next + " on a different database state");
+                        "has diverged: the leader built commit group " + next + " (a batch of transactions) on a"
+                                + " different database state");
             } else if (health.needsSnapshot()) {
                 queue.stop();
             } else {
@@ -451,7 +454,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * with sequence number {@code group}, a majority of members computed a different result hash than this member.
      */
     public void markDiverged(long group) {
-        markNeedsSnapshot("has diverged: its results for commit group " + group + " differ from the majority's");
+        markNeedsSnapshot("has diverged: its results for commit group " + group + " (a batch of transactions) differ"
+                + " from the majority's");
     }
 
     /** Returns a lower bound of the number of applied commit groups (batches of SQL transactions). */

@@ -408,7 +408,8 @@ public final class LeaderTransactions {
             return broken(StorageException.of("using the write connection", cause));
         }
         SqlFailure failure = SqlFailure.conflict(
-                "the transaction was rolled back with its commit group (" + error.message() + "); retry it");
+                "the transaction was rolled back with its commit group, the batch of transactions that share its log"
+                        + " entry (" + error.message() + "); retry it");
         scheduler.abort(scheduled, failure);
         return failure;
     }

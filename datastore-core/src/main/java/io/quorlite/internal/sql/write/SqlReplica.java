@@ -282,7 +282,7 @@ public final class SqlReplica implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         DiskFullException() {
-            super("not enough disk space to apply a commit group", null, false, false);
+            super("not enough disk space to apply a commit group (a batch of transactions)", null, false, false);
         }
     }
 

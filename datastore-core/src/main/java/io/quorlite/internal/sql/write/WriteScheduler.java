@@ -643,7 +643,8 @@ public final class WriteScheduler {
         return group.transactions().size() == 1
                 ? error.failure()
                 : SqlFailure.conflict(
-                        "the transaction's commit group could not commit (" + error.message() + "); retry it");
+                        "the transaction's commit group (batch of transactions) could not commit (" + error.message()
+                                + "); retry it");
     }
 
     /**

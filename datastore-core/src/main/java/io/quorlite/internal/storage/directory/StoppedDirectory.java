@@ -53,8 +53,8 @@ public final class StoppedDirectory implements AutoCloseable {
             throws IOException {
         if (!settings.peers().isEmpty() || settings.invitation() != null) {
             throw new IllegalArgumentException(
-                    "a restored member must start as a single-node cluster, without peers or an invitation;"
-                            + " other members can join it afterwards");
+                    "a restored member must start as a single-node cluster, without peers or an invitation (an"
+                            + " identity for joining a cluster); other members can join it afterwards");
         }
         MemberIdentity generated = MemberIdentity.of(settings);
         DataDirectory data =

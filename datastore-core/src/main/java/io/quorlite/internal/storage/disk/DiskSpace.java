@@ -88,7 +88,8 @@ public final class DiskSpace {
         SpaceReserve reserve = new SpaceReserve(directory);
         if (volume.freeBytes() < SpaceLimits.of(volume.totalBytes()).reserveBytes() && reserve.bytes() > 0) {
             log.warn(
-                    "only {} is free on the disk of {}; releasing the reserve file so that the node can start",
+                    "only {} is free on the disk of {}; releasing the reserve file (preallocated emergency space) so"
+                            + " that the node can start",
                     formatBytes(volume.freeBytes()),
                     directory);
             reserve.shrink(0);
@@ -227,7 +228,8 @@ public final class DiskSpace {
         if (free < limits.releaseReserveBytes() && reservedBytes > limits.startBytes()) {
             onReserve(() -> {
                 log.warn(
-                        "{} is releasing space from its reserve file: only {} is free on the disk",
+                        "{} is releasing space from its reserve file (preallocated emergency space): only {} is free"
+                                + " on the disk",
                         name,
                         formatBytes(free));
                 reserve.shrink(limits.startBytes());
@@ -258,7 +260,10 @@ public final class DiskSpace {
         try {
             reserve.releasePermanently();
         } catch (IOException e) {
-            log.warn("{} cannot release its disk space reserve file: {}", name, e.toString());
+            log.warn(
+                    "{} cannot release its disk space reserve file (preallocated emergency space): {}",
+                    name,
+                    e.toString());
         }
     }
 
@@ -333,7 +338,8 @@ public final class DiskSpace {
                         free);
             case NONE ->
                 log.error(
-                        "{} has stopped all writes: its disk is full and its reserve file is used up. Reads"
+                        "{} has stopped all writes: its disk is full and its reserve file (preallocated emergency"
+                                + " space) is used up. Reads"
                                 + " continue. Free disk space; writes then resume automatically",
                         name);
         }

@@ -29,7 +29,8 @@ public final class FullDisk {
         return new DiskFullException(
                 "the disk of " + directory
                         + " is full. Acknowledged writes are safe. Free disk space and restart the node; the space"
-                        + " released from its reserve file may be enough to start it for reads and deletions",
+                        + " released from its reserve file (preallocated emergency space) may be enough to start it"
+                        + " for reads and deletions",
                 failure);
     }
 

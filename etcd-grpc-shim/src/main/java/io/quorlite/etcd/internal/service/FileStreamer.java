@@ -25,8 +25,8 @@ final class FileStreamer<R> {
     private static final int CHUNK_BYTES = 32 << 10;
 
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
-            "the snapshot download was aborted because the client read too slowly; its temporary file"
-                    + " occupies the member's disk until it is sent");
+            "the snapshot download was aborted because the client read too slowly; downloads must not stall, because"
+                    + " the snapshot's temporary file occupies the member's disk until it is sent");
 
     private final ServerCallStreamObserver<R> client;
     private final Message<R> message;

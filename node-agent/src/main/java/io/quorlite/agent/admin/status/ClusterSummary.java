@@ -468,7 +468,8 @@ final class ClusterSummary {
         }
         if (alarms.contains(HeapWarnings.ALARM)) {
             return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
-                    + " run node-agent compact; if the alarm stays, write one key and compact again. Or raise NODE_AGENT_HEAP";
+                    + " run node-agent compact; if the alarm stays, write one key and compact again, which frees the"
+                    + " keys deleted last. Or raise NODE_AGENT_HEAP";
         }
         if (!down.isEmpty()) {
             int spare = quorum.healthy() - quorum.needed();

@@ -35,7 +35,9 @@ public final class NodeMetrics {
         IndexMemory index = node.store().indexMemory();
         text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")
                 .add(index.usedBytes());
-        text.gauge("quorlite_key_index_limit_bytes", "Key index size at which puts are rejected, in bytes.")
+        text.gauge(
+                "quorlite_key_index_limit_bytes",
+                "Size of the in-memory key index at which puts are rejected, in bytes.")
                 .add(index.limitBytes());
         text.gauge("quorlite_data_damaged", "Whether this node has corrupt data that is not repaired yet.")
                 .add(node.store().counts().isDamaged());
@@ -94,7 +96,8 @@ public final class NodeMetrics {
         MetricsText.Metric spaceLevel = text.gauge(
                 "quorlite_disk_room",
                 "Free disk space level: 1 for the current level, 0 for the others. Writes are rejected at"
-                        + " levels full and none.");
+                        + " levels full (except those that free space or change cluster metadata) and none (no"
+                        + " space left).");
         for (DiskStatus.Room one : DiskStatus.Room.values()) {
             spaceLevel.add(one == disk.room(), "room", labelValue(one));
         }

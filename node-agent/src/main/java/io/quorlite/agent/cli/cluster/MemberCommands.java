@@ -82,7 +82,8 @@ public final class MemberCommands {
         }
     }
 
-    @Command(name = "promote", description = "Promotes a node to voter and pins it to that role.")
+    @Command(name = "promote", description = "Promotes a node to voter and pins it to that role, which turns off"
+            + " automatic role assignment for it.")
     public static final class Promote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -97,7 +98,8 @@ public final class MemberCommands {
         }
     }
 
-    @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role.")
+    @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role, which turns"
+            + " off automatic role assignment for it.")
     public static final class Demote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -106,7 +108,8 @@ public final class MemberCommands {
                 names = "--to",
                 defaultValue = "standby",
                 paramLabel = "ROLE",
-                description = "The new role: standby or spare (default: ${DEFAULT-VALUE}).")
+                description = "The new role: standby or spare (default: ${DEFAULT-VALUE}). Both replicate all data"
+                        + " without voting.")
         String role = "standby";
 
         @Option(names = "--auto", description = "Unpin the node, so that the cluster assigns its role automatically.")
@@ -167,7 +170,7 @@ public final class MemberCommands {
 
     @Command(
             name = "drain",
-            description = "Drains a node for maintenance: it is neither leader nor voter until undrain, but"
+            description = "Drains a node for maintenance: it is neither leader nor voter until you run 'undrain', but"
                     + " continues to replicate.")
     public static final class Drain extends MemberCommand {
         @Parameters(
@@ -220,7 +223,8 @@ public final class MemberCommands {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
-        @Parameters(index = "1", paramLabel = "N", description = "The weight, an integer. Every node starts with 0.")
+        @Parameters(index = "1", paramLabel = "N", description = "The weight, an integer; a lower weight is preferred"
+                + " for a role. Every node starts with 0.")
         int weight;
 
         @Override

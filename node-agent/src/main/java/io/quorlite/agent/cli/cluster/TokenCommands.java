@@ -47,7 +47,8 @@ public final class TokenCommands {
                 names = "--role",
                 defaultValue = "auto",
                 paramLabel = "ROLE",
-                description = "The new node's role: auto, voter, standby or spare (default: ${DEFAULT-VALUE}).")
+                description = "The new node's role: auto, voter, standby or spare (default: ${DEFAULT-VALUE})."
+                        + " Standbys and spares replicate all data without voting.")
         String role = "auto";
 
         @Option(names = "--name", paramLabel = "NAME", description = "Restrict the token to a node with this name.")

@@ -64,7 +64,8 @@ final class CopySteps {
         if (!target.hasUnfinishedCopy()) {
             CopyReceipt finished = CopyReceipt.read(receiptFile);
             if (finished != null && target.follow(finished)) {
-                lines.say("The target is unchanged since this copy last finished, so only the differences are copied.");
+                lines.say("The target is unchanged since the last run of this command finished, so only the"
+                        + " differences are copied.");
             } else {
                 target.requireEmpty(nonEmptyTargetHint);
             }
@@ -168,7 +169,8 @@ final class CopySteps {
                 receipt.write(receiptFile);
             }
         } catch (IOException e) {
-            lines.say("This command cannot be repeated to copy later changes, because " + receiptFile
+            lines.say("This command cannot be repeated to copy later changes, because the record of this copy in "
+                    + receiptFile
                     + " cannot be written.");
         }
     }

@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
             "If the node is stopped, it becomes the only member of a new cluster and is started; the"
                     + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
-                    + " yet, they are chosen as for 'init'."
+                    + " yet, the name and addresses are chosen as for 'init'."
         })
 public final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -70,7 +70,9 @@ public final class RestoreCommand extends AgentCommand {
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     boolean dryRun;
 
-    @Option(names = "--other-cluster", description = "Accept another cluster's backup in a running cluster.")
+    @Option(
+            names = "--other-cluster",
+            description = "Allow restoring a running cluster from a backup of a different cluster.")
     boolean otherCluster;
 
     @Option(
