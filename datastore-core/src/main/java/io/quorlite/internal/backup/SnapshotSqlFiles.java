@@ -97,9 +97,8 @@ final class SnapshotSqlFiles implements Closeable {
     private Path file(long id) {
         Path file = files.get(id);
         if (file == null) {
-            throw new IllegalStateException(
-                    "the snapshot contains SQL database " + id + ", which its system records (cluster metadata) do"
-                            + " not list");
+            throw new IllegalStateException("the snapshot contains SQL database " + id
+                    + ", which its system records (cluster metadata) do" + " not list");
         }
         return file;
     }

@@ -328,8 +328,8 @@ public final class CaRotation implements AutoCloseable {
     private CaRecord caRecord(String name) {
         return records.get(name)
                 .map(found -> RecordJson.read(found, CaRecord.class))
-                .orElseThrow(() -> new IllegalStateException("the system record " + name + " is missing from the"
-                        + " cluster metadata"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "the system record " + name + " is missing from the" + " cluster metadata"));
     }
 
     @Override

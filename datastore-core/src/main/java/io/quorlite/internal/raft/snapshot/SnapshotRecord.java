@@ -62,8 +62,8 @@ public final class SnapshotRecord {
                 || in.getInt() != MAGIC
                 || in.getInt() != VERSION
                 || in.getInt() != bytes.length - HEADER_BYTES - CRC_BYTES) {
-            throw new CorruptLogException("not a snapshot record (Raft snapshot metadata) of version " + VERSION + ": "
-                    + file);
+            throw new CorruptLogException(
+                    "not a snapshot record (Raft snapshot metadata) of version " + VERSION + ": " + file);
         }
         if (in.getInt(bytes.length - CRC_BYTES) != Crc.of(bytes, 0, bytes.length - CRC_BYTES)) {
             throw new CorruptLogException("the snapshot record " + file + " (Raft snapshot metadata) is corrupt: its"
@@ -72,8 +72,8 @@ public final class SnapshotRecord {
         try {
             return SnapshotMeta.parseFrom(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length - CRC_BYTES));
         } catch (InvalidProtocolBufferException e) {
-            throw new CorruptLogException("cannot parse the snapshot record (Raft snapshot metadata) " + file + ": "
-                    + e.getMessage());
+            throw new CorruptLogException(
+                    "cannot parse the snapshot record (Raft snapshot metadata) " + file + ": " + e.getMessage());
         }
     }
 }

@@ -376,15 +376,13 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             CommitGroupPosition applied = taken.position();
             long next = applied.sequence() + 1;
             if (group.sequence() > next) {
-                markNeedsSnapshot(
-                        "is missing the commit groups (batches of transactions) between " + applied.sequence() + " and "
-                                + group.sequence());
+                markNeedsSnapshot("is missing the commit groups (batches of transactions) between " + applied.sequence()
+                        + " and " + group.sequence());
             } else if (group.sequence() == next && group.baseHash() != applied.hash()) {
                 // This is divergence, not a stale commit group from a deposed leader: that would have a lower sequence
                 // number.
-                markNeedsSnapshot(
-                        "has diverged: the leader built commit group " + next + " (a batch of transactions) on a"
-                                + " different database state");
+                markNeedsSnapshot("has diverged: the leader built commit group " + next
+                        + " (a batch of transactions) on a" + " different database state");
             } else if (health.needsSnapshot()) {
                 queue.stop();
             } else {

@@ -232,7 +232,8 @@ public final class LeaderTransaction implements StatementExecutor {
             throws SQLException, SqlFailure {
         if (traits.defersConstraints() && !group.makeExclusive()) {
             throw new SqlFailure(
-                    SqlFailure.Kind.ALONE, "a transaction with deferred constraints needs its own commit group: it"
+                    SqlFailure.Kind.ALONE,
+                    "a transaction with deferred constraints needs its own commit group: it"
                             + " cannot be batched with other transactions");
         }
         if (traits.rowid() == Rowid.DEPENDS) {

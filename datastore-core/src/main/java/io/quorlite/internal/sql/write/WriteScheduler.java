@@ -642,9 +642,8 @@ public final class WriteScheduler {
     private static SqlFailure commitFailure(CommitGroup group, SqliteError error) {
         return group.transactions().size() == 1
                 ? error.failure()
-                : SqlFailure.conflict(
-                        "the transaction's commit group (batch of transactions) could not commit (" + error.message()
-                                + "); retry it");
+                : SqlFailure.conflict("the transaction's commit group (batch of transactions) could not commit ("
+                        + error.message() + "); retry it");
     }
 
     /**

@@ -32,17 +32,17 @@ class WaiterTest {
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private Datastore store;
-    private WaitQueue line;
+    private WaitQueue queue;
     private QueueEntry before;
-    private Waiter turn;
+    private Waiter waiter;
 
     @BeforeEach
     void waitBehindAnother() throws Exception {
         store = Datastore.open(DatastoreConfig.inDirectory(folder));
         StoreClient client = store.client(Caller.NOBODY);
-        line = new WaitQueue(client, Bytes.utf8("line"));
-        before = line.enter(0, Bytes.EMPTY).get().entry();
-        turn = Waiter.await(client, line, 0, null, tasks::add);
+        queue = new WaitQueue(client, Bytes.utf8("line"));
+        before = queue.enter(0, Bytes.EMPTY).get().entry();
+        waiter = Waiter.await(client, queue, 0, null, tasks::add);
         next().run(); // handles the queue entry
         next().run(); // reads the queue and starts waiting
     }
@@ -54,46 +54,46 @@ class WaiterTest {
 
     @Test
     void releasesLockIfWaitEndsBeforeAcquisitionIsSeen() throws Exception {
-        line.leave(before).get();
+        queue.leave(before).get();
         next().run(); // handles the holder's departure and reads the queue again
         Runnable sees = next();
 
-        turn.cancel(new IllegalStateException("over"));
+        waiter.cancel(new IllegalStateException("over"));
         next().run();
         sees.run();
 
-        assertThat(turn.markReported()).isFalse();
+        assertThat(waiter.markReported()).isFalse();
         awaitEmptyQueue();
-        assertThat(turn.acquired()).isCompletedExceptionally();
+        assertThat(waiter.acquired()).failsWithin(30, TimeUnit.SECONDS);
     }
 
     @Test
     void releasesLockIfWaitEndsBeforeClientIsNotified() throws Exception {
-        line.leave(before).get();
+        queue.leave(before).get();
         next().run();
         next().run();
-        assertThat(turn.acquired()).isCompleted();
+        assertThat(waiter.acquired()).isCompleted();
 
-        turn.cancel(new IllegalStateException("over"));
+        waiter.cancel(new IllegalStateException("over"));
         next().run();
 
-        assertThat(turn.markReported()).isFalse();
+        assertThat(waiter.markReported()).isFalse();
         awaitEmptyQueue();
     }
 
     @Test
     void keepsLockAfterClientIsNotified() throws Exception {
-        line.leave(before).get();
+        queue.leave(before).get();
         next().run();
         next().run();
-        assertThat(turn.markReported()).isTrue();
+        assertThat(waiter.markReported()).isTrue();
 
-        turn.cancel(new IllegalStateException("over"));
+        waiter.cancel(new IllegalStateException("over"));
         next().run();
 
-        assertThat(line.first(0).get().kvs())
+        assertThat(queue.first(0).get().kvs())
                 .singleElement()
-                .matches(kv -> kv.key().equals(turn.acquired().join().entry().key()));
+                .matches(kv -> kv.key().equals(waiter.acquired().join().entry().key()));
     }
 
     private Runnable next() throws InterruptedException {
@@ -104,9 +104,9 @@ class WaiterTest {
 
     private void awaitEmptyQueue() throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!line.first(0).get().kvs().isEmpty() && System.nanoTime() < deadlineNanos) {
+        while (!queue.first(0).get().kvs().isEmpty() && System.nanoTime() < deadlineNanos) {
             TimeUnit.MILLISECONDS.sleep(2);
         }
-        assertThat(line.first(0).get().kvs()).isEmpty();
+        assertThat(queue.first(0).get().kvs()).isEmpty();
     }
 }

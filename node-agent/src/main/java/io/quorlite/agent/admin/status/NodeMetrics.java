@@ -36,8 +36,8 @@ public final class NodeMetrics {
         text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")
                 .add(index.usedBytes());
         text.gauge(
-                "quorlite_key_index_limit_bytes",
-                "Size of the in-memory key index at which puts are rejected, in bytes.")
+                        "quorlite_key_index_limit_bytes",
+                        "Size of the in-memory key index at which puts are rejected, in bytes.")
                 .add(index.limitBytes());
         text.gauge("quorlite_data_damaged", "Whether this node has corrupt data that is not repaired yet.")
                 .add(node.store().counts().isDamaged());

@@ -82,8 +82,10 @@ public final class MemberCommands {
         }
     }
 
-    @Command(name = "promote", description = "Promotes a node to voter and pins it to that role, which turns off"
-            + " automatic role assignment for it.")
+    @Command(
+            name = "promote",
+            description = "Promotes a node to voter and pins it to that role, which turns off"
+                    + " automatic role assignment for it.")
     public static final class Promote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -98,8 +100,10 @@ public final class MemberCommands {
         }
     }
 
-    @Command(name = "demote", description = "Demotes a node to a non-voting role and pins it to that role, which turns"
-            + " off automatic role assignment for it.")
+    @Command(
+            name = "demote",
+            description = "Demotes a node to a non-voting role and pins it to that role, which turns"
+                    + " off automatic role assignment for it.")
     public static final class Demote extends MemberCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
@@ -223,8 +227,11 @@ public final class MemberCommands {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's name or ID.")
         String node = "";
 
-        @Parameters(index = "1", paramLabel = "N", description = "The weight, an integer; a lower weight is preferred"
-                + " for a role. Every node starts with 0.")
+        @Parameters(
+                index = "1",
+                paramLabel = "N",
+                description = "The weight, an integer; a lower weight is preferred"
+                        + " for a role. Every node starts with 0.")
         int weight;
 
         @Override

@@ -44,9 +44,8 @@ final class RestoreChanges {
 
     private static void addAuth(StoreContents current, StoreContents backup, List<String> changes) {
         if (backup.authEnabled() && !current.authEnabled()) {
-            changes.add(
-                    "Authentication is turned ON. A client over TCP then needs to log in as a user from the backup,"
-                            + " even with client.crt; the node's Unix socket keeps full access.");
+            changes.add("Authentication is turned ON. A client over TCP then needs to log in as a user from the backup,"
+                    + " even with client.crt; the node's Unix socket keeps full access.");
         } else if (current.authEnabled() && !backup.authEnabled()) {
             changes.add("Authentication is turned OFF. Every client that can connect then has full access.");
         }
