@@ -77,7 +77,7 @@ public final class Addresses {
 
     /**
      * The name and peer address of one member in the {@code --initial-cluster} list. The member's ID is derived from
-     * the entire list.
+     * these two values and the cluster token.
      */
     public record NamedPeer(String name, PeerAddress address) {}
 }

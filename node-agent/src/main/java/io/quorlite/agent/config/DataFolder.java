@@ -57,8 +57,9 @@ public record DataFolder(Path root) {
 
     /**
      * Returns the data directory for a command that operates on an existing node and has no {@code --data-dir}. This is
-     * normally {@link #byDefault}. It is {@link #RUN_DEFAULT} instead if the environment names no directory, the
-     * default directory has no node, and this user's {@code node-agent run} has a PID file in {@link #RUN_DEFAULT}.
+     * normally {@link #byDefault}. It is {@link #RUN_DEFAULT}, the default of {@code node-agent run}, if all of the
+     * following hold: the environment names no directory; the normal default has no node; and {@code RUN_DEFAULT}
+     * belongs to this user and contains a PID file.
      */
     public static DataFolder ofExistingNode(Map<String, String> environment) {
         boolean named = !environment.getOrDefault(Key.DATA_DIR.variable(), "").isBlank();
@@ -82,7 +83,8 @@ public record DataFolder(Path root) {
     /**
      * Checks that this is not an etcd data directory.
      *
-     * @throws AgentException if the directory has etcd's data and none of Quorlite, so that a node would start empty there
+     * @throws AgentException if the directory contains etcd data but no Quorlite data; a node would start there with an
+     *     empty store
      */
     public void requireNotOfEtcd() {
         boolean ofEtcd = Stream.of(root.resolve("member"), root)

@@ -38,8 +38,8 @@ public record DirectoryFacts(DataFolder folder) {
     }
 
     /**
-     * A file visitor that collects the paths below a directory. It also lists directories that it cannot read, because
-     * they belong to root (like {@code lost+found}) or were just deleted.
+     * A file visitor that collects the paths below a directory. The result includes directories that cannot be read,
+     * such as those that belong to root (like {@code lost+found}) or were just deleted.
      */
     private static final class PathCollector extends SimpleFileVisitor<Path> {
         private final Path root;

@@ -29,14 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes or rolls back the joins of nodes whose join request was accepted. Acts only on the current leader, on a
- * background thread.
+ * Completes or rolls back the joins of nodes whose join request was accepted. Runs on a background thread, and acts
+ * only while this member is the leader.
  *
  * <ul>
- *   <li>The node is added to the Raft group as a learner as soon as it responds.
- *   <li>Its {@link PendingJoin} record is deleted once the node has been assigned a role (voter, standby or spare).
- *   <li>If the join's deadline passes first, the node is removed, so that no half-joined member remains, and its join
- *       no longer counts against the token's number of uses.
+ *   <li>The joining node is added to the Raft group as a learner as soon as it responds.
+ *   <li>Its {@link PendingJoin} record is deleted once the node has been assigned a role: voter, or one of the two
+ *       learner roles, standby and spare.
+ *   <li>If the join's deadline passes first, the node is removed, so that no half-joined member remains. The join then
+ *       no longer counts as a use of the join token.
  * </ul>
  */
 public final class JoinReconciler implements AutoCloseable {

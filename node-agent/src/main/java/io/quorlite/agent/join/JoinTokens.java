@@ -65,8 +65,8 @@ public final class JoinTokens {
      *
      * @param role the role for nodes that join with the token; null to let the cluster choose
      * @param name the only node name allowed to join with the token; null for any
-     * @param madeBy the ID of the member on which, or with whose certificate, the token is created, or 0 for none;
-     *     revoking that member's certificates also revokes the token
+     * @param madeBy the ID of the member that creates the token or whose certificate is used to create it; 0 for none.
+     *     Revoking that member's certificates also revokes the token
      */
     public record CreateRequest(
             Duration ttl,

@@ -3,9 +3,9 @@ package io.quorlite.agent.join;
 import io.quorlite.agent.pki.LeafIdentity;
 
 /**
- * A join in progress: the cluster has accepted the node's join request, but has not yet assigned it a role (voter,
- * standby or spare). Stored as the system record {@code joining/<member id>}, which is deleted when the join completes
- * or is rolled back.
+ * A join in progress: the cluster has accepted the node's join request, but has not yet assigned the node its role as a
+ * voter or a permanent learner. It is stored in the replicated cluster metadata as {@code joining/<member id>}, and
+ * deleted when the join completes or is rolled back.
  *
  * @param deadline the wall clock time at which the join is rolled back, in milliseconds since the epoch
  */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists and cancels the joins in progress: those of nodes whose join request was accepted but that have no role (voter,
- * standby or spare) yet. Thread-safe.
+ * Lists and cancels the joins in progress. A join is in progress from when the node's join request is accepted until
+ * the node is assigned its role as a voter or a permanent learner. Thread-safe.
  */
 public final class PendingJoins {
     private final SystemRecords records;

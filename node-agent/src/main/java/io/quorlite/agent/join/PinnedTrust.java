@@ -32,8 +32,8 @@ final class PinnedTrust extends X509ExtendedTrustManager {
      * Creates a trust manager.
      *
      * @param pins the public key hashes of the acceptable CAs
-     * @param clusterId the expected cluster ID; 0 if unknown, which accepts a node of any cluster whose certificate one
-     *     of those CAs has signed
+     * @param clusterId the expected cluster ID; 0 if unknown, in which case any node certificate that one of those CAs
+     *     has signed is accepted, whichever cluster it names
      */
     PinnedTrust(List<SpkiPin> pins, long clusterId, InstantSource clock) {
         this.pins = pins;

@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A join token as stored in the system record {@code token/<id>}. The secret itself is not stored.
+ * A join token as stored in the replicated cluster metadata under {@code token/<id>}. The secret itself is not stored.
  *
  * @param secretHash the SHA-256 hash of the secret, in hexadecimal
  * @param role the role for nodes that join with the token; null to let the cluster choose
  * @param name the only node name allowed to join with the token; null for any
  * @param revokedAt the revocation time in seconds since the epoch; 0 if not revoked
- * @param madeBy the ID (16 hexadecimal digits) of the member on which, or with whose certificate, the token was
- *     created; null if unknown
+ * @param madeBy the ID (16 hexadecimal digits) of the member that created the token or whose certificate was used to
+ *     create it; null if unknown
  */
 public record TokenRecord(
         String id,

@@ -245,7 +245,7 @@ public final class KeyTables implements Database {
     }
 
     /**
-     * Copies key revisions into the {@code history} table: only those after revision {@code loaded} if {@code goesOn}
+     * Copies key revisions into the {@code history} table: those after revision {@code loaded} if {@code incremental}
      * is set, otherwise all. A full copy starts with each key's version at the compaction revision, because earlier
      * changes are gone.
      */

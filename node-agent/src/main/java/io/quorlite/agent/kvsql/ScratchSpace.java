@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 public record ScratchSpace(Path directory, long spareBytes) {
     private static final long SPARE_BYTES = 1L << 30;
 
-    /** Limits the space to keep free to one tenth of the disk's size, so that a small disk remains usable. */
+    /**
+     * The divisor that caps the disk space to keep free: at most one tenth of the disk's size is kept free, so that a
+     * small disk remains usable.
+     */
     private static final int SPARE_SHARE = 10;
 
     /** Returns the scratch space in SQLite's directory for temporary files. */

@@ -169,8 +169,8 @@ public final class Copier {
     }
 
     /**
-     * Returns whether a key's source entry ({@code here}) and target entry ({@code there}) differ because its lease has
-     * expired in one of the two stores. An entry is null if that store lacks the key.
+     * Returns whether a key's source and target entries differ because the key's lease has expired in one of the two
+     * stores. An entry is null if its store lacks the key.
      */
     private boolean hasExpired(@Nullable Entry sourceEntry, @Nullable Entry targetEntry) {
         if (sourceEntry == null) {

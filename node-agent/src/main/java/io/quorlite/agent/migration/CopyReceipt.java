@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record CopyReceipt(long revision, String digest) {
     /**
-     * Returns the path of the file in {@code directory} that stores the {@code CopyReceipt} of one import or export.
-     * Its name is a hash of {@code description}, which identifies the source, target and key prefix.
+     * Returns the path of the file in {@code directory} that stores the {@code CopyReceipt} (the fingerprint of the
+     * target's keys) of one import or export. The file name contains a hash of {@code description}, which identifies
+     * the source, target and key prefix.
      */
     public static Path file(Path directory, String description) {
         Digest name = new Digest();

@@ -101,7 +101,7 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Creates a target that must contain no keys at all.
+     * Creates a target that must be completely empty before the copy, even outside {@code prefix}.
      *
      * @param etcd the connection, which is closed with the target
      * @param prefix the prefix of the keys to copy
@@ -142,8 +142,9 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Returns whether the target's keys still match the revision and digest that an earlier, finished import or export
-     * saved. If so, this copy may update those keys, and does not require an empty target.
+     * Returns whether the target's keys still match {@code finished}, the revision and digest that an earlier import or
+     * export saved when it completed. If they match, the current import or export may update those keys, and does not
+     * require an empty target.
      */
     public boolean follow(CopyReceipt finished) {
         CopyReceipt.Digest digest = new CopyReceipt.Digest();
@@ -252,9 +253,9 @@ public final class CopyTarget implements AutoCloseable {
     }
 
     /**
-     * Returns whether this import or export, rather than another client, wrote a key in the target. Every transaction
-     * of the copy also updates the marker key, so this checks whether the marker key changed at the entry's mod
-     * revision.
+     * Returns whether this import or export, rather than another client, wrote {@code entry} to the target. Every
+     * transaction of the copy also updates the "copy in progress" marker key, so this method checks whether the marker
+     * key changed at the entry's mod revision.
      *
      * @throws AgentException if that revision has been compacted
      */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An import source that reads an etcd snapshot file. The file holds all changes in revision order, so they are replayed
- * into a temporary SQLite database to get the final values in key order. That database's file is already deleted while
- * it is open, so it disappears however this process exits.
+ * into a temporary SQLite database to get the final values in key order. SQLite unlinks that database's file while it
+ * is open, so the file disappears even if this process crashes.
  */
 final class EtcdFile implements Source {
     private static final String TEMP_DATABASE_URL = "jdbc:sqlite:";

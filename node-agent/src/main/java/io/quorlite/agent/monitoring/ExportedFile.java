@@ -24,8 +24,8 @@ public record ExportedFile(String name, String content) {
     private static final String AUTHOR = "Written by node-agent monitoring export";
     private static final String UNKNOWN = "0000000000000000";
     /**
-     * The text that marks a file as generated. When the file is written, the zeros in it are replaced by the checksum
-     * of the content.
+     * The text that marks a file as generated. It contains a placeholder of 16 zeros, which is replaced by the checksum
+     * of the content when the file is written.
      */
     static final String MARK = AUTHOR + " (" + UNKNOWN + ").";
 

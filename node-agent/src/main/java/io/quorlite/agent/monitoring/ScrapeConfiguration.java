@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete Prometheus configuration that scrapes the nodes of one cluster. Pure.
+ * A complete Prometheus configuration that scrapes the nodes of one cluster. Generating it does no I/O.
  *
  * @param cluster the cluster's name, used as a label on all series and in the job name
  * @param tls null if the nodes do not use TLS

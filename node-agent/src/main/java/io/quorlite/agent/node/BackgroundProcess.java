@@ -45,7 +45,7 @@ public final class BackgroundProcess {
     /** Detects that a node's start has failed. */
     @FunctionalInterface
     public interface Failure {
-        /** Returns the error to report, or empty if the start may still succeed. */
+        /** Returns the error that made the node's start fail, or empty if the start may still succeed. */
         Optional<AgentException> found() throws IOException, InterruptedException;
     }
 

@@ -14,8 +14,8 @@ final class CompactionPlan {
     private static final long PERIOD_MAX_NANOS = Duration.ofHours(1).toNanos();
 
     /**
-     * How often the current revision is sampled per retention period, or per hour if the period is longer. History is
-     * retained at most one sampling interval longer than configured.
+     * The number of times that the current revision is sampled per retention period, or per hour if the period exceeds
+     * an hour. History is retained at most one sampling interval longer than configured.
      */
     private static final int POLLS_PER_PERIOD = 10;
 

@@ -28,14 +28,14 @@ final class HeapPolicy {
 
     /**
      * The number of consecutive low-allocation samples after which a node under intermittent load counts as quiet, so
-     * that its heap may shrink. Load is intermittent if it returned within {@link #SHRINK_INTERVAL_NANOS} after the
-     * heap last shrank.
+     * that its heap may shrink. Load counts as intermittent if the node became busy again within
+     * {@link #SHRINK_INTERVAL_NANOS} after the heap last shrank.
      */
     private static final int SAMPLES_UNTIL_QUIET_IF_INTERMITTENT = 60;
 
     /**
-     * The time between two requested full collections is at least this many times the pause of the first, which limits
-     * their pauses to 2 % of the time.
+     * After a requested full collection, the next one waits at least this many times as long as the collection paused
+     * the node. This limits such pauses to 2 % of the time.
      */
     private static final int BACKOFF_FACTOR = 50;
 
@@ -58,8 +58,8 @@ final class HeapPolicy {
     private long nextShrinkNanos;
 
     /**
-     * The reference value for detecting a sudden growth of the live heap (the bytes that survive a full collection):
-     * the smallest live size since the last such growth.
+     * The smallest size of the live heap (the bytes that survive a full collection) since its last sudden growth. A
+     * live size well above this baseline counts as another sudden growth.
      */
     private long baselineBytes;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * The daemon thread that samples a node's heap once a second and resizes the heap as {@link HeapPolicy} decides.
  *
- * <p>The serial collector of JDK 25 collects the old generation only when the heap has reached its maximum, so a node with 15 MB
- * of data would grow to a gigabyte. No JDK's serial collector releases memory after load has ended. With any other collector the
- * thread exits immediately.
+ * <p>The thread works around two problems of the serial collector. In JDK 25, it collects the old generation only when
+ * the heap has reached its maximum, so a node with 15 MB of data would grow to a gigabyte. In every JDK, it keeps its
+ * memory after load has ended. With any other collector, the thread exits immediately.
  */
 final class HeapSizer {
     private static final long SAMPLE_MILLIS = 1_000;

@@ -74,8 +74,8 @@ public record NodeSettings(
     private static final long REQUEST_LIMIT_MIN = 64 << 10;
 
     /**
-     * The highest value that {@code requests.maxBytes} may be set to. Every member can forward a request of this size
-     * to the leader, regardless of its own setting.
+     * The highest value that {@code requests.maxBytes} may be set to. Forwarding between members supports requests of
+     * this size, whatever value each member has configured.
      */
     private static final long REQUEST_LIMIT_MAX = 10 << 20;
 
@@ -260,8 +260,9 @@ public record NodeSettings(
     }
 
     /**
-     * Stores the configured target numbers of voters and standbys in the cluster metadata. Called on a cluster's first
-     * node, so that nodes that join later need not configure them.
+     * Stores the configured target numbers of voters and standbys (learners kept ready to replace a voter) in the
+     * cluster metadata. Called on a cluster's first node, so that nodes that join later need not configure these
+     * numbers.
      */
     void setTargets(Datastore store) throws IOException {
         try {

@@ -86,8 +86,8 @@ final class Registration implements AutoCloseable {
     }
 
     /**
-     * Sets the system record {@code name} to {@code value}, unless it already has that value. Returns false if a
-     * concurrent write conflicted.
+     * Sets the system record (an entry of the replicated cluster metadata) {@code name} to {@code value}, unless it
+     * already has that value. Returns false if a concurrent write conflicted.
      */
     private static boolean committed(SystemRecords records, String name, Bytes value)
             throws ExecutionException, TimeoutException, InterruptedException {

@@ -58,8 +58,8 @@ final class Security implements AutoCloseable {
 
     /**
      * Moves the node's certificates aside if they belong to a different cluster than its data. This happens if a
-     * recovery that created a new cluster was interrupted before it replaced the certificates, which would still give
-     * access to the old cluster.
+     * recovery created a new cluster but was interrupted before it replaced the certificates. Left in place, those
+     * certificates would still give access to the old cluster.
      */
     private static void setAsideForeignCertificates(DataFolder folder, PkiDirectory directory) throws IOException {
         String dataClusterId = folder.clusterId().orElse(null);

@@ -46,9 +46,9 @@ final class SplitBrainCheck {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * The timeout for asking peers whether the old cluster has a leader, which happens only after a member was found to
-     * have formed a new cluster. It is long, because this node stops if no peer reports a leader, and a healthy peer
-     * may be busy.
+     * The timeout for asking peers whether the old cluster has a leader. This node asks only after it has found that a
+     * member formed a new cluster. The timeout is long, because a healthy peer may be busy, and this node stops if no
+     * peer reports a leader.
      */
     private static final Duration LEADER_QUERY_TIMEOUT = Duration.ofSeconds(15);
 
@@ -81,7 +81,10 @@ final class SplitBrainCheck {
         return found.isEmpty() || hasLeader(peers) ? Optional.empty() : Optional.of(found.get(0));
     }
 
-    /** Returns a peer that has formed a new cluster, whether or not the old cluster has a leader. */
+    /**
+     * Returns a peer that has left this node's cluster by forming a new one with {@code recover force-single}, or empty
+     * if none is found. Unlike {@code find}, it ignores whether the old cluster still has a leader.
+     */
     Optional<Successor> findIgnoringLeader(Peers peers) throws InterruptedException {
         return queryAll(peers.others(), peer -> probe(peer, peers.clusterId())).stream()
                 .findFirst();

@@ -44,7 +44,8 @@ public final class CaRecords {
     }
 
     /**
-     * A CA as stored in the system record {@code pki/ca/<pin>}, where the pin is the hash of its public key.
+     * A CA as stored in the replicated cluster metadata under {@code pki/ca/<pin>}, where the pin is the hash of the
+     * CA's public key.
      *
      * @param certificate the CA's certificate, in PEM
      * @param sealedKey the CA's private key, encrypted with a key-encryption key (see {@link EncryptedKey}), in Base64

@@ -36,16 +36,16 @@ import org.slf4j.LoggerFactory;
  * Rotates the cluster's CA so that members trust each other throughout. The phases are:
  *
  * <ol>
- *   <li>{@code BELIEVE}: The new CA is stored in the cluster metadata, and each member trusts both CAs. Once all
- *       members have confirmed that, a grace period starts, in which the new CA issues client and admin certificates
- *       and operators distribute them.
+ *   <li>{@code BELIEVE}: The new CA is stored in the replicated cluster metadata, and each member trusts both CAs. Once
+ *       all members have confirmed that, a grace period starts, in which the new CA issues client and admin
+ *       certificates and operators distribute them.
  *   <li>{@code REISSUE}: The new CA issues node certificates too. Once every member has one, the old CA is deleted.
  * </ol>
  *
  * <p>An undo, from either phase, swaps the two CAs and enters {@code REISSUE}. The leader advances the rotation on a
- * background thread. Each step is one transaction, conditional on the system records being unchanged since they were
- * read. A member that is down blocks the rotation, because it would not trust the other members afterwards.
- * Thread-safe.
+ * background thread. Each step is one transaction, which commits only if the metadata that it read is unchanged. A
+ * member that is down blocks the rotation, because otherwise it would come back unable to trust the other members' new
+ * certificates. Thread-safe.
  */
 public final class CaRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CaRotation.class);
@@ -100,8 +100,8 @@ public final class CaRotation implements AutoCloseable {
 
         /**
          * Returns a copy that records that all members trust the new CA as of {@code now}, in seconds since the epoch.
-         * The grace period in which clients replace their certificates restarts then, because they could not get new
-         * ones earlier.
+         * The grace period for clients to replace their certificates restarts at {@code now}, because clients could not
+         * get certificates from the new CA earlier.
          */
         Rotation trustedAt(long now) {
             return new Rotation(phase, from, to, startedAt, now + dropAfter - startedAt, undone, true);
@@ -302,8 +302,8 @@ public final class CaRotation implements AutoCloseable {
     }
 
     /**
-     * Builds the transaction that makes {@code next.to} the signing CA. The other CA is deleted if {@code last} is set
-     * and otherwise stays trusted.
+     * Builds the transaction that makes the CA {@code next.to} the signing CA. The CA {@code next.from} is deleted if
+     * {@code last} is set, and otherwise stays trusted.
      */
     private SystemTxn step(SystemRecord found, Rotation next, boolean last) {
         String from = CaRecords.recordName(SpkiPin.parse(next.from()));

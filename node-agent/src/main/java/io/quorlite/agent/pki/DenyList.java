@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
  */
 public final class DenyList {
     /**
-     * The name prefix of the system records that store revocations. It is followed by a certificate's hexadecimal
-     * serial number, or by {@link #MEMBER} and a member ID.
+     * The name prefix under which the replicated cluster metadata stores revocations. The prefix is followed by a
+     * certificate's hexadecimal serial number, or by {@link #MEMBER} and a member ID.
      */
     static final String RECORDS = "pki/revoked/";
 
@@ -22,7 +22,10 @@ public final class DenyList {
 
     private volatile Set<String> denied = Set.of();
 
-    /** Loads the list from the system records, and reloads it after each change. */
+    /**
+     * Loads the revocation list from the system records (replicated cluster metadata), and reloads it whenever they
+     * change.
+     */
     public void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);

@@ -137,9 +137,9 @@ public final class KeyEncryptionKeys {
     }
 
     /**
-     * During a CA rotation, encrypts the CAs' key-encryption keys for members that have no {@link KeyShare} that they
-     * can decrypt, because they have joined or renewed their certificates since the rotation started. Blocks until the
-     * new shares are committed.
+     * During a CA rotation, encrypts each CA's key-encryption key for the members that lack a usable copy (a
+     * {@link KeyShare}). A member lacks one if it has joined or renewed its certificate since the rotation started.
+     * Blocks until the new copies are committed.
      */
     void share(Set<Long> members) throws IOException {
         List<SystemRecord> all = records.list(CaRecords.CA_RECORDS);

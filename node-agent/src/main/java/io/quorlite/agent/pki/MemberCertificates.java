@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class MemberCertificates {
     private volatile Map<String, NodeCertificate> published = Map.of();
 
-    /** Loads the cache from the system records, and reloads it after each change. */
+    /** Loads the cache from the system records (replicated cluster metadata), and reloads it whenever they change. */
     void follow(SystemRecords records) {
         records.listen(() -> read(records));
         read(records);

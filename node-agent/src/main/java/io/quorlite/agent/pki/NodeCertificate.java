@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A description of a member's current certificate and trusted CAs. The member publishes it in the system record
- * {@code pki/node/<member id>}, and updates it whenever either changes.
+ * A description of a member's current certificate and trusted CAs. The member publishes it in the replicated cluster
+ * metadata as {@code pki/node/<member id>}, and updates it whenever the certificate or the CAs change.
  *
  * @param issuer the public key hash of the CA that signed the member's certificate
  * @param believed the public key hashes of the CAs that the member trusts
@@ -55,9 +55,9 @@ public record NodeCertificate(
     }
 
     /**
-     * Returns a copy that reports as trusted only the CAs in {@code pins}: the public key hashes of the CAs whose
-     * private keys this member can decrypt. A CA rotation waits for these reports, and a CA must not start signing
-     * before every member can decrypt its key.
+     * Returns a copy whose list of trusted CAs is limited to {@code pins}, the public key hashes of the CAs whose
+     * private keys this member can decrypt. A CA rotation waits until every member lists the new CA. Limiting the list
+     * thus keeps that CA from signing before every member can decrypt its key.
      */
     NodeCertificate limitedToCas(Set<String> pins) {
         List<String> ready = believed.stream().filter(pins::contains).toList();
@@ -84,9 +84,9 @@ public record NodeCertificate(
     }
 
     /**
-     * Returns this record with {@code notBeforeSeconds} filled in, if an older version omitted it. The value comes from
-     * the certificate's {@link IssuedCertificate} record or, if there is none, is the latest possible one: the expiry
-     * time.
+     * Returns this record with {@code notBeforeSeconds} filled in, if an older version omitted that field. The value
+     * comes from the certificate's {@link IssuedCertificate} record. Without such a record, the certificate's expiry
+     * time is used, as the latest possible start of validity.
      */
     private NodeCertificate withStart(SystemRecords records) {
         if (notBeforeSeconds != 0) {

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * certificate renewal.
  *
  * <p>Call {@link #open}, then open the datastore with {@link #peerSecurity}, then call {@link #attach}. On the first
- * node of a new cluster, call {@link #initialise} before {@code attach}. It needs the open datastore's cluster and
- * member IDs, and until it has run, the peer port rejects all connections. A joining node calls {@link #accept} before
- * it opens its datastore.
+ * node of a new cluster, call {@link #initialise} before {@code attach}. The datastore must already be open, because
+ * {@code initialise} needs its cluster and member IDs; until {@code initialise} has run, the peer port rejects all
+ * connections. A joining node calls {@link #accept} before it opens its datastore.
  *
  * <p>Thread-safe except for {@link #initialise} and {@link #accept}.
  */
@@ -38,8 +38,8 @@ public final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
     /**
-     * The name (CN) in the etcd client certificate that every member's {@code pki/} directory contains. {@link #ADMIN}
-     * is the name in its admin certificate.
+     * The common name (CN) of the etcd client certificate in every member's {@code pki/} directory. {@link #ADMIN} is
+     * the CN of the admin certificate in that directory.
      */
     static final String CLIENT = "etcd-client";
 
@@ -120,8 +120,9 @@ public final class NodeSecurity implements AutoCloseable {
      * Creates a cluster's PKI on its first node: stores the CA with its encrypted private key in the cluster metadata,
      * and issues a node, a client and an admin certificate. Blocks until all that is committed.
      *
-     * <p>Safe to call again after a crash. A CA that an earlier call stored is then reused, unless the user has since
-     * supplied another CA, or the key-encryption key for its private key is lost.
+     * <p>Safe to call again after a crash, and then reuses the CA that the earlier call stored. That CA is replaced
+     * instead if the user has since supplied another one, or if its private key can no longer be decrypted because the
+     * key-encryption key is lost.
      *
      * @param ca a CA supplied by the user; null to generate one
      */
@@ -156,8 +157,9 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /**
-     * Deletes this member's entry from the revocation list. A revoked member may be its old cluster's only survivor,
-     * and as the first member of a new cluster it must be trusted by the nodes that join.
+     * Deletes this member's entry from the revocation list when it becomes the first member of a new cluster. A member
+     * that was revoked in its old cluster may be that cluster's only survivor, and the nodes that join the new cluster
+     * must trust it.
      */
     private static void liftRevocation(LeafIdentity self, SystemRecords records) throws IOException {
         String denied = DenyList.RECORDS + DenyList.MEMBER + LeafIdentity.hex(self.memberId());
@@ -182,15 +184,12 @@ public final class NodeSecurity implements AutoCloseable {
         return authorities.signingPin().equals(Optional.of(ca.pin()));
     }
 
-    /** Returns whether {@code authority} is the cluster's signing CA. */
+    /** Returns whether {@code ca} is the cluster's signing CA. */
     public static boolean isSignedBy(ClusterCa ca, SystemRecords records) {
         return isSignedBy(ca, new CaRecords(records));
     }
 
-    /**
-     * Stores {@code authority} in the cluster metadata as the CA that signs certificates, and deletes all other CAs
-     * there.
-     */
+    /** Stores {@code ca} in the cluster metadata as the CA that signs certificates, and deletes all other CAs there. */
     private static void recordCa(SystemRecords records, ClusterCa ca, KeyEncryptionKey kek) throws IOException {
         String name = CaRecords.recordName(ca.pin());
         List<Condition> unchanged = new ArrayList<>();
@@ -242,7 +241,10 @@ public final class NodeSecurity implements AutoCloseable {
         present(credentials);
     }
 
-    /** Starts tracking revocations and trusted CAs in the system records, and starts automatic certificate renewal. */
+    /**
+     * Starts tracking the revocations and trusted CAs in the system records (replicated cluster metadata), and starts
+     * automatic certificate renewal.
+     */
     public void attach(SystemRecords records, RenewalSettings settings) {
         denyList.follow(records);
         members.follow(records);

@@ -140,7 +140,7 @@ public final class PkiDirectory {
     /**
      * Moves the node, client and admin certificates and their keys to a new subdirectory, and returns its path. The CA
      * file and the key-encryption key stay, so the node issues new certificates at its next start. The node certificate
-     * is moved first, so that this also happens after a crash during the move.
+     * is moved first, so that the next start issues new certificates even after a crash during the move.
      */
     public Path setAside() throws IOException {
         String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
@@ -213,8 +213,9 @@ public final class PkiDirectory {
     }
 
     /**
-     * Deletes the {@code kek-*} files, which hold each CA's key-encryption key during a CA rotation. Call this once
-     * only the signing CA remains, whose key is in the file {@code kek}.
+     * Deletes the {@code kek-*} files, which hold each CA's key-encryption key during a CA rotation. Call this after
+     * all CAs except the signing CA have been dropped. The signing CA's key-encryption key remains in the file
+     * {@code kek}.
      */
     void deleteRotationKeys() throws IOException {
         for (Path file : rotationKeys()) {

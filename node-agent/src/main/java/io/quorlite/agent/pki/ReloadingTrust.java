@@ -22,15 +22,15 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A trust manager whose trusted CAs can be replaced at any time. It applies the JDK's checks (chain, validity, key
- * usage, and host name if the connection requires that), except that it tolerates clock skew by accepting a certificate
- * up to {@link #CLOCK_SKEW_TOLERANCE} before its start. If {@code checksDates} is false, a certificate is verified as of a time
- * within its validity period, and the caller must check the dates. Thread-safe.
+ * A trust manager whose trusted CAs can be replaced at any time. It applies the JDK's checks: chain, validity, key
+ * usage, and host name if the connection requires that. To tolerate clock skew, it accepts a certificate up to
+ * {@link #CLOCK_SKEW_TOLERANCE} before its {@code notBefore} time. If {@code checksDates} is false, it verifies a
+ * certificate as if the current time were within the validity period, and the caller must check the dates. Thread-safe.
  */
 final class ReloadingTrust extends X509ExtendedTrustManager {
     /**
-     * How long before the start of its validity a certificate is accepted. It adds to the backdating of that start at
-     * issue, so that a node whose clock is ten minutes off can still connect.
+     * How long before its {@code notBefore} time a certificate is accepted. Certificates are also issued with a
+     * backdated {@code notBefore}. Together, the two margins let a node connect even if its clock is ten minutes off.
      */
     static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofMinutes(15);
 

@@ -128,8 +128,8 @@ public final class Revocations {
 
     /**
      * Returns the changes that delete long-expired certificates, which are rejected anyway, from the lists of issued
-     * and of revoked certificates. Revocations of member IDs are never deleted, because peers accept a member's latest
-     * certificate even after it has expired.
+     * and of revoked certificates. Revocations of member IDs are never deleted: peers accept a member's latest
+     * certificate even after it has expired, so only the revocation keeps that member out.
      */
     List<Change> expiredDeletions() {
         Instant localCutoff =
@@ -147,10 +147,10 @@ public final class Revocations {
     }
 
     /**
-     * Returns the second latest start of validity among the members' certificates (the only one in a single-node
-     * cluster). At least two members' clocks have reached this time, so it is a safe limit for deleting expired
-     * revocations. One clock that is years ahead could otherwise delete the revocations of certificates that are still
-     * valid.
+     * Returns the second latest {@code notBefore} time among the members' certificates, or the only such time in a
+     * single-node cluster. Members issue their own certificates, so at least two members' clocks have reached this
+     * time. It is therefore a safe cutoff for deleting the revocations of expired certificates. Otherwise, a single
+     * member whose clock is years ahead could delete the revocations of unexpired certificates.
      */
     private Instant secondLatestStart() {
         List<Instant> starts = NodeCertificate.all(records).stream()

@@ -1,4 +1,7 @@
-/** The agent's access to the datastore: the JSON of its system records, and blocking waits for operations. */
+/**
+ * The agent's access to the datastore: the JSON encoding of the agent's system records (replicated cluster metadata),
+ * and blocking waits for datastore operations.
+ */
 @NullMarked
 package io.quorlite.agent.records;
 

@@ -27,7 +27,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
     private static final Pattern ACCOUNT = Pattern.compile("^(?:User=|command_user=\")([^\"\\s]+)", Pattern.MULTILINE);
     private static final int LOG_LINES_MAX = 100;
 
-    /** The number of automatic restarts after which a start counts as failed. */
+    /** The number of automatic restarts by systemd after which the node's start counts as failed. */
     private static final int RESTARTS_MAX = 2;
 
     /**
@@ -159,9 +159,10 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
      * Returns the text of the current systemd unit or OpenRC script, so that {@link #define} can restore it if an
      * upgrade is rolled back.
      *
-     * @param command the command that started the running node: a launcher script, or a JVM with options. A launcher
-     *     script's path replaces the executable in the returned text, because the original may be a symlink that points
-     *     to another version by the time of the rollback
+     * <p>If {@code command} is a launcher script, the returned text names that script as the executable. The executable
+     * in the service's file may be a symlink, which could point to another version by the time of the rollback.
+     *
+     * @param command the command that started the running node: a launcher script, or a JVM with options
      */
     public String definition(List<String> command) throws IOException {
         String text = Files.readString(file);

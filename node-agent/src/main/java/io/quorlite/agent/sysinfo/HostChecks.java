@@ -213,8 +213,9 @@ public final class HostChecks {
     }
 
     /**
-     * Returns the fsync check's result for a 99th-percentile latency in milliseconds: a warning above 10 ms, and
-     * normally a failure above 100 ms.
+     * Returns the fsync check's result for a 99th-percentile latency in milliseconds: a warning above 10 ms, and a
+     * failure above 100 ms. The failure is only a warning if the checks are forced or were created with
+     * {@code beforeStart}.
      */
     Finding fsync(double millis) {
         String value = String.format(Locale.ROOT, "p99 %.1f ms", millis);

@@ -26,7 +26,7 @@ interface NodeHost {
     void deleteDatabaseCopy() throws IOException;
 
     /**
-     * Starts the node with {@code program} and waits until it has caught up and is ready.
+     * Starts the node with {@code binary} and waits until the node has caught up and is ready.
      *
      * @throws io.quorlite.agent.error.AgentException if the node exits or the wait times out
      */

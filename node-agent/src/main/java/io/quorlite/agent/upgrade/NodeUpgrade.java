@@ -133,8 +133,8 @@ public final class NodeUpgrade {
     }
 
     /**
-     * Returns the state of an upgrade or rollback that was interrupted, or empty if there is none. One that was
-     * interrupted before it had stopped the node is ignored.
+     * Returns the state of an upgrade or rollback that was interrupted, or empty if there is none. Also returns empty
+     * if the interruption came before the node was stopped.
      */
     private Optional<UpgradeState> interrupted() throws IOException {
         Optional<UpgradeState> last = file.read().filter(UpgradeState::isInProgress);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the cluster is healthy enough for one node to restart. Pure. */
+/** Decides whether the cluster is healthy enough for one node to restart. Does no I/O. */
 final class Readiness {
     /** The maximum replication lag, in log entries, at which a member counts as caught up. */
     private static final long LAG_MAX = 1_000;
@@ -48,10 +48,7 @@ final class Readiness {
                 : Optional.empty();
     }
 
-    /**
-     * Returns whether a member other than {@code self} is known to run a release older than the version
-     * {@code program}.
-     */
+    /** Returns whether a member other than {@code self} is known to run a release older than {@code binaryVersion}. */
     static boolean hasOlder(ClusterStatus status, @Nullable String self, String binaryVersion) {
         Optional<Release> own = Release.of(binaryVersion);
         return own.isPresent()

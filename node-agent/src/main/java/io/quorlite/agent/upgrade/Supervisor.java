@@ -14,10 +14,10 @@ final class Supervisor {
     private Supervisor() {}
 
     /**
-     * Returns the name of the supervising service, if any.
+     * Returns the name of the systemd service that supervises the process, or empty if there is none.
      *
-     * @param log the log file of a background node. A process that writes to it counts as unsupervised, even if it was
-     *     started from a service such as cron
+     * @param log the file to which a node logs if it was started as a background process. A process that writes to this
+     *     file counts as unsupervised, even if a service such as cron started it
      */
     static Optional<String> of(long pid, Path log) throws IOException {
         Path process = Path.of("/proc", String.valueOf(pid));

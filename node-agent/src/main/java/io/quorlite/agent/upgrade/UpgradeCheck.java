@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The pre-upgrade checks, which report what an upgrade would do and what would block it. Pure. */
+/** The pre-upgrade checks, which report what an upgrade would do and what would block it. They do no I/O themselves. */
 public final class UpgradeCheck {
     /** The name of the {@link Finding} that reports whether the cluster can be upgraded to this binary's version. */
     public static final String VERSIONS = "versions";
@@ -133,7 +133,10 @@ public final class UpgradeCheck {
                 : pass(DISK_SPACE, text);
     }
 
-    /** Warns about unconfigured settings whose defaults differ in this version. */
+    /**
+     * Warns about settings that the operator has not set and whose defaults differ between the running version and this
+     * binary's version.
+     */
     private static Finding settings(Host host) {
         List<String> changed = new ArrayList<>();
         new TreeMap<>(host.formerDefaults()).forEach((key, value) -> {

@@ -35,8 +35,8 @@ public record UpgradeState(
     }
 
     /**
-     * The stored form of the error that made an upgrade or rollback fail, so that the node returned to its previous
-     * version.
+     * The stored form of the error that made an upgrade or rollback fail. After such an error, the node returns to its
+     * previous version.
      */
     public record Failure(ExitCode exitCode, String code, String message, String hint) {
         static Failure of(AgentException error) {
@@ -74,8 +74,9 @@ public record UpgradeState(
     }
 
     /**
-     * Returns the state from which to resume an interrupted upgrade if the node has served clients again since the
-     * interruption. The upgrade then goes back to its first step, because the saved database copy is stale.
+     * Returns this state reset to the upgrade's first step, if the upgrade was interrupted while starting the target
+     * version; otherwise returns this state. Use it to resume if the node has served clients since the interruption,
+     * because the database copy that the first step saved is then stale.
      */
     UpgradeState restarted() {
         return step == Step.ARRIVING ? at(Step.LEAVING) : this;

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a cluster's upgrade and the operator's next step. Pure.
+ * The status of a cluster's upgrade and the operator's next step. Computing the status does no I/O.
  *
  * @param text the user-facing message, which is printed before {@code next}
  * @param next the subcommand to run next; empty if there is nothing to do
@@ -69,8 +69,9 @@ public record UpgradeStatus(State state, String text, String next) {
     }
 
     /**
-     * Returns whether {@code version} is older than {@code goal}. Null counts as the first release, which may not
-     * report its version. An unreleased build is never older.
+     * Returns whether {@code version} is older than {@code goal}. A null version counts as the first release (0.1),
+     * whose nodes may not report a version. Returns false if {@code version} is not a version number, as in an
+     * unreleased build.
      */
     private static boolean isBehind(@Nullable String version, Release goal) {
         return version == null

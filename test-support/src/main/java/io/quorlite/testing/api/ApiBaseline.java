@@ -134,7 +134,11 @@ public final class ApiBaseline {
         System.out.println(baseline + ": " + types.size() + " classes");
     }
 
-    /** Release 0.2 had the session interface in the driver's JAR; the baseline belongs to the module that has it now. */
+    /**
+     * Returns whether {@code type} belongs in the API baseline of {@code module}, normally because it comes from that
+     * module's JAR. The package {@code io.quorlite.jdbc.session} is an exception: release 0.2 had it in the JDBC
+     * driver's JAR, but it now belongs to {@code datastore-sql-protocol}.
+     */
     private static boolean belongsTo(Class<?> type, String module) {
         return type.getPackageName().equals("io.quorlite.jdbc.session")
                 ? module.equals("datastore-sql-protocol")

@@ -45,8 +45,10 @@ final class RerunPolicy {
     }
 
     /**
-     * Returns whether a request failed for a transient reason before the test reached its safety check. A failed
-     * assertion is never transient.
+     * Returns whether a test failed for a transient reason, such as an election or a port conflict, before it could
+     * check a result. A failed assertion is never transient.
+     *
+     * @param failures the test's failure, with its causes and suppressed exceptions
      */
     private static boolean isTransient(List<Throwable> failures) {
         return failures.stream()

@@ -159,8 +159,8 @@ public final class LifecycleCommands {
     }
 
     /**
-     * Asks the cluster whether stopping this node would cost it its quorum, and returns the resulting warning. Returns
-     * an empty string if the stop is safe, there is no leader, or the request fails.
+     * Asks the cluster whether it would lose its quorum if this node stopped, and returns the resulting warning.
+     * Returns an empty string if the stop is safe, there is no leader, or the request fails.
      */
     private static String quorumWarning(AdminClient client) {
         try {

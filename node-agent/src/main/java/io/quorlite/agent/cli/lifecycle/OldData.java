@@ -63,9 +63,10 @@ public final class OldData {
     }
 
     /**
-     * Checks that no node process is using the data directory.
+     * Checks that no node process is using the data directory. A node that is still joining is tolerated if
+     * {@code reset} is false.
      *
-     * @throws AgentException if a node is running, unless that node is still joining and {@code reset} is false
+     * @throws AgentException if any other node is running
      */
     static void requireStopped(DataFolder folder, boolean reset) throws IOException {
         boolean running = new BackgroundProcess(folder).process().isPresent();
@@ -123,8 +124,8 @@ public final class OldData {
     }
 
     /**
-     * Moves the data directory aside, renames the staging directory {@code made} to take its path, and returns the old
-     * data's new location. If that second rename fails, the old directory is moved back.
+     * Moves the data directory aside, renames the directory {@code staging} to take its path, and returns the old
+     * data's new location. If renaming {@code staging} fails, the old directory is moved back.
      */
     public static Path replace(DataFolder folder, DataFolder staging) throws IOException {
         if (InPlaceMove.isNeeded(folder.root())) {
