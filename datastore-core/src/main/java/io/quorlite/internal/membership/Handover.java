@@ -64,7 +64,7 @@ public final class Handover {
 
     /**
      * Starts handing this member's leadership and voter role to other members. The future never fails; it completes
-     * when that is done, no member can take over, or {@code longest} has elapsed.
+     * when that is done, no member can take over, or {@code timeout} has elapsed.
      */
     public CompletableFuture<Void> begin(Duration timeout) {
         handingOver = true;

@@ -57,7 +57,7 @@ public final class RoleView {
 
     /**
      * Returns the leader's view of all members, sorted by id, counting a member as online only if it responded within
-     * the last {@code heardWithinMillis} ms. Empty if this member is not the leader.
+     * the last {@code respondedWithinMillis} ms. Empty if this member is not the leader.
      */
     public List<RoleMember> members(long respondedWithinMillis) {
         List<Member> configured = replication.members();

@@ -148,7 +148,7 @@ public final class LeaseKeeper {
     }
 
     /**
-     * Runs {@code then} if this member is still the leader in term {@code leading}, and otherwise responds "not the
+     * Runs {@code then} if this member is still the leader in term {@code leaderTerm}, and otherwise responds "not the
      * leader".
      *
      * <p>It obtains a Raft read index, waits until that index is applied, and checks the term again. A current leader
