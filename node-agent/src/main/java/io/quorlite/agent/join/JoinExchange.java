@@ -96,7 +96,7 @@ public final class JoinExchange {
                 "TOKEN_EXPIRED",
                 "Token " + token.id() + " expired " + DurationText.format(Duration.between(token.expires(), now))
                         + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
-                "No member was reachable, so the expiry was checked against this host's clock, which reads "
+                "No member was reachable, so the token's expiry was checked against this host's clock, which reads "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "."));
     }
 

@@ -35,7 +35,8 @@ public final class SqliteStaging {
         ) STRICT""";
 
     /**
-     * A callback that receives, in order, the chunks of the backup that an online restore has stored in the database.
+     * A callback that receives the chunks of a backup file in order. An online restore sends the file through the Raft
+     * log, and each member collects the chunks in its database.
      */
     public interface ChunkConsumer {
         void next(byte[] chunk) throws SQLException;

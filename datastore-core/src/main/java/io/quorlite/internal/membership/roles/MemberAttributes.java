@@ -52,7 +52,7 @@ public record MemberAttributes(
         return new MemberAttributes(failureDomain, weight, newLabel, wish, false, draining, stopping);
     }
 
-    /** Returns a copy in which {@code now} says whether the member is shutting down gracefully. */
+    /** Returns a copy with a new value of the flag that marks a member as shutting down gracefully. */
     public MemberAttributes stopping(boolean now) {
         return new MemberAttributes(failureDomain, weight, label, wish, joining, draining, now);
     }

@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The events of every revision and the resulting key spaces, merged from the watches on all keys. Covers revision 1,
+ * The events of every revision, merged from the watches on all keys, and the state of the keys after each revision. Covers revision 1,
  * the empty store, up to {@link #knownTo}. Immutable.
  */
 final class RevisionLog {
