@@ -94,12 +94,62 @@ public enum Key {
             "backup.directory",
             "",
             "",
-            "the directory for scheduled backups; by default 'backups' in the data directory"),
+            "the existing directory, or s3://BUCKET/PREFIX, for scheduled backups; by default 'backups' in the data directory"),
+    BACKUP_COMPRESS(
+            "backup.compress",
+            "",
+            "false",
+            "whether scheduled backups in a directory are compressed; uploaded and encrypted backups always are"),
+    BACKUP_INCLUDE_CA(
+            "backup.includeCa",
+            "",
+            "false",
+            "whether scheduled and continuous backups carry the cluster's CA; needs backup.passphraseFile"),
+    BACKUP_CONTINUOUS_TARGET(
+            "backup.continuous.target",
+            "",
+            "",
+            "the existing directory, or s3://BUCKET/PREFIX, that receives every change; off by default"),
+    BACKUP_CONTINUOUS_INTERVAL("backup.continuous.interval", "", "5s", "how often changes are uploaded, 1s to 10s"),
+    BACKUP_CONTINUOUS_RETENTION(
+            "backup.continuous.retention", "", "7d", "how far back the continuous backup can restore"),
+    BACKUP_S3_ENDPOINT(
+            "backup.s3.endpoint",
+            "",
+            "",
+            "the URL of an S3-compatible server; by default AWS_ENDPOINT_URL, or else Amazon S3"),
+    BACKUP_S3_REGION(
+            "backup.s3.region",
+            "",
+            "",
+            "the bucket's region; by default AWS_REGION or the profile's region, or else us-east-1"),
+    BACKUP_S3_PATH_STYLE(
+            "backup.s3.pathStyle",
+            "",
+            "auto",
+            "whether the bucket is part of the path instead of the host name: true, false, or auto, which is true with a custom endpoint"),
+    BACKUP_S3_CA_FILE(
+            "backup.s3.caFile",
+            "",
+            "",
+            "the PEM file with the CA of the S3 server; by default AWS_CA_BUNDLE, or else the system's CAs"),
+    BACKUP_S3_PROXY(
+            "backup.s3.proxy", "", "", "the URL of an HTTP proxy for S3; by default HTTPS_PROXY and NO_PROXY apply"),
+    BACKUP_S3_CREDENTIALS_FILE(
+            "backup.s3.credentialsFile",
+            "",
+            "",
+            "the AWS credentials file; by default the AWS_* variables and ~/.aws/credentials apply"),
+    BACKUP_S3_PROFILE(
+            "backup.s3.profile",
+            "",
+            "",
+            "the profile in the AWS credentials file; by default AWS_PROFILE, or else 'default'"),
     BACKUP_PASSPHRASE_FILE(
             "backup.passphraseFile",
             "",
             "",
-            "the file whose first line is the passphrase that encrypts scheduled backups"),
+            "the file whose first line is the passphrase that encrypts scheduled and continuous backups"),
     AUTH_TOKEN(
             "auth.token",
             "--auth-token KIND",
