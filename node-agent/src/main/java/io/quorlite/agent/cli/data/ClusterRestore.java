@@ -47,20 +47,20 @@ final class ClusterRestore {
 
     private final AgentCommand command;
     private final AdminClient node;
-    private final Path displayPath;
+    private final String source;
     private final Path file;
     private final ProgressLines progress;
 
     /**
      * Prepares an online restore of one backup file.
      *
-     * @param displayPath the backup's path as the user gave it, for messages
+     * @param source the backup as the user gave it, for messages
      * @param file the file to upload: the backup itself or its decrypted copy
      */
-    ClusterRestore(AgentCommand command, Path displayPath, Path file) {
+    ClusterRestore(AgentCommand command, String source, Path file) {
         this.command = command;
         this.node = AdminClients.open(command);
-        this.displayPath = displayPath;
+        this.source = source;
         this.file = file;
         this.progress = new ProgressLines(command);
     }
@@ -86,8 +86,7 @@ final class ClusterRestore {
         changes.forEach(progress::say);
         Confirmation.ask(
                 command,
-                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + displayPath
-                        + "?");
+                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + source + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
         report(revision, plan, backup, changes);

@@ -19,7 +19,6 @@ import io.quorlite.internal.storage.directory.StoppedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the source from which {@code sql --kv} reads etcd keys: a running node, a stopped node's data directory, or a
@@ -104,10 +103,11 @@ final class KeySources {
     /**
      * Opens the keys of a backup.
      *
-     * @param file a backup, optionally encrypted, or an etcd snapshot
+     * @param source the backup or etcd snapshot, as the user named it
      */
-    static KeySource ofBackup(Path file, @Nullable Path passphraseFile, String prefix) throws IOException {
-        try (DecryptedFile decrypted = DecryptedFile.of(file, passphraseFile)) {
+    static KeySource ofBackup(AgentCommand command, BackupSource options, String source, String prefix)
+            throws IOException {
+        try (DecryptedFile decrypted = options.open(command, source)) {
             if (EtcdSnapshot.isEtcdSnapshot(decrypted.file())) {
                 return throughCopy(
                         copyDirectory -> {
@@ -120,8 +120,17 @@ final class KeySources {
             var unused = BackupFiles.read(decrypted.file()); // rejects a file that is not a backup or is truncated
             return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
         } catch (DamagedBackupException e) {
-            throw BackupCommand.corrupt(file, e);
+            throw corrupt(source, e);
         }
+    }
+
+    /** Returns the error for a corrupt backup. {@code source} is the backup as the user named it, possibly a URL. */
+    static AgentException corrupt(String source, DamagedBackupException corruption) {
+        return new AgentException(
+                ExitCode.CORRUPTION,
+                "DAMAGED_BACKUP",
+                source + " cannot be used: " + corruption.getMessage() + ".",
+                "");
     }
 
     private interface Copy {

@@ -59,14 +59,15 @@ import picocli.CommandLine.Parameters;
             "If the node is running, all nodes of its cluster load the backup at the same time and" + " keep running.",
             "If the node is stopped, it becomes the only member of a new cluster and is started; the"
                     + " other nodes rejoin with a token. It keeps its name and addresses. If no node exists"
-                    + " yet, the name and addresses are chosen as for 'init'."
+                    + " yet, the name and addresses are chosen as for 'init'.",
+            "With --prefix, --namespace or --database, only that part is restored, as ordinary new"
+                    + " writes to the running cluster."
         })
 public final class RestoreCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Parameters(paramLabel = "FILE", description = "The backup file, from 'backup create' or 'etcdctl snapshot save'.")
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    Path file;
+    @Parameters(paramLabel = "SOURCE", description = "The backup, from 'backup create' or 'etcdctl snapshot save'.")
+    String source = "";
 
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     boolean dryRun;
@@ -107,11 +108,11 @@ public final class RestoreCommand extends AgentCommand {
                     + " from the current time).")
     @Nullable Long bumpRevision;
 
-    @Option(
-            names = "--passphrase-file",
-            paramLabel = "FILE",
-            description = "Decrypt the backup with the passphrase in the first line of this file.")
-    @Nullable Path passphraseFile;
+    @Mixin
+    final BackupSource backupSource = new BackupSource();
+
+    @Mixin
+    final PartialRestore partial = new PartialRestore();
 
     @Mixin
     final ConfigOptions options = new ConfigOptions();
@@ -125,9 +126,10 @@ public final class RestoreCommand extends AgentCommand {
         if (bumpRevision != null && bumpRevision < 1) {
             throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
         }
-        try (DecryptedFile opened = DecryptedFile.of(file, passphraseFile)) {
+        partial.validate(this);
+        try (DecryptedFile opened = backupSource.open(this, source)) {
             decrypted = opened;
-            return restore();
+            return partial.isSelected() ? partial.run(this, source, opened.file(), dryRun) : restore();
         }
     }
 
@@ -158,9 +160,9 @@ public final class RestoreCommand extends AgentCommand {
             facts = BackupFiles.facts(decrypted.file());
             contents = StoreContents.of(decrypted.file());
         } catch (DamagedBackupException e) {
-            throw BackupCommand.corrupt(file, e);
+            throw KeySources.corrupt(source, e);
         } catch (StorageException e) {
-            throw BackupCommand.corrupt(file, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
+            throw KeySources.corrupt(source, new DamagedBackupException("its records are corrupt: " + e.getMessage()));
         }
         NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
@@ -172,13 +174,15 @@ public final class RestoreCommand extends AgentCommand {
             requireStopped(others);
         }
         ProgressLines progress = new ProgressLines(this);
+        KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
         if (verified != null) {
-            printDryRun(progress, revision, verified, restored, others, changes);
+            printDryRun(progress, revision, verified, restored, others, changes, keys);
             return ExitCode.OK;
         }
+        keys.print(progress);
         changes.forEach(progress::say);
         if (restored.replacesData()) {
-            Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + file + "?");
+            Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
         }
         Path aside = make(progress, restored, oldRevision);
         if (aside != null) {
@@ -193,7 +197,7 @@ public final class RestoreCommand extends AgentCommand {
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
         // throws if options such as --name were given: a restore cannot change a node's settings
         var unused = given(folder);
-        return new ClusterRestore(this, file, decrypted.file())
+        return new ClusterRestore(this, source, decrypted.file())
                 .run(
                         dryRun,
                         new RestoreOptions(
@@ -299,7 +303,7 @@ public final class RestoreCommand extends AgentCommand {
             progress.done("backup restored", BackupCommand.describe(Objects.requireNonNull(backup.get())));
             return aside;
         } catch (DamagedBackupException e) {
-            throw BackupCommand.corrupt(file, e);
+            throw KeySources.corrupt(source, e);
         }
     }
 
@@ -309,7 +313,8 @@ public final class RestoreCommand extends AgentCommand {
             VerifiedFile backup,
             RestoredFolder restored,
             List<Member> others,
-            List<String> changes) {
+            List<String> changes,
+            KeyPreview keys) {
         NodeSettings settings = restored.settings();
 
         progress.done("backup is whole", "backup verified", backup.content());
@@ -318,6 +323,7 @@ public final class RestoreCommand extends AgentCommand {
                 + settings.name() + " the only member of a new cluster with its data in "
                 + restored.folder().root() + ", and start it at about revision " + revision
                 + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
+        keys.print(progress);
         changes.forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
@@ -328,6 +334,7 @@ public final class RestoreCommand extends AgentCommand {
         result.put("revision", Long.toString(revision));
         result.put("movesDataAside", restored.replacesData());
         result.put("changes", changes);
+        keys.addTo(result);
         progress.result("Restoration", result);
     }
 

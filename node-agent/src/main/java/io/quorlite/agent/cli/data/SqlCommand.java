@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -82,9 +83,9 @@ public final class SqlCommand extends AgentCommand {
 
     @Option(
             names = "--backup",
-            paramLabel = "FILE",
+            paramLabel = "SOURCE",
             description = "With --kv: read a backup or an etcd snapshot instead of a running node.")
-    @Nullable Path backup;
+    @Nullable String backup;
 
     @Option(
             names = "--stopped",
@@ -92,11 +93,8 @@ public final class SqlCommand extends AgentCommand {
                     + " data is being copied.")
     boolean stopped;
 
-    @Option(
-            names = "--passphrase-file",
-            paramLabel = "FILE",
-            description = "Decrypt the backup with the passphrase in the first line of this file.")
-    @Nullable Path passphraseFile;
+    @Mixin
+    final BackupSource backupSource = new BackupSource();
 
     @Override
     public ExitCode execute() throws Exception {
@@ -173,7 +171,7 @@ public final class SqlCommand extends AgentCommand {
             if (stopped) {
                 throw new AgentException(ExitCode.USAGE, "--backup and --stopped cannot be used together");
             }
-            return KeySources.ofBackup(backup, passphraseFile, prefix);
+            return KeySources.ofBackup(this, backupSource, backup, prefix);
         }
         return stopped ? KeySources.ofDirectory(this, prefix) : KeySources.ofNode(this, prefix);
     }
