@@ -7,14 +7,18 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /** The secret from which the keys of encrypted backups are derived. */
 public final class Passphrase {
     private static final int CHARS_MIN = 12;
     private static final int BYTES_MAX = 1024;
+    private static final int DERIVED_BYTES = 64;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /**
@@ -77,6 +81,25 @@ public final class Passphrase {
 
     private static String firstLine(String text) {
         return text.split("\\R", 2)[0];
+    }
+
+    /**
+     * Derives 64 bytes of key material with PBKDF2-HMAC-SHA256. With 600,000 iterations this takes about half a second
+     * of CPU time, which also slows down brute-force attacks.
+     */
+    public byte[] derive(byte[] salt, int iterations) {
+        return derive(text, salt, iterations);
+    }
+
+    static byte[] derive(String decoding, byte[] salt, int iterations) {
+        PBEKeySpec spec = new PBEKeySpec(decoding.toCharArray(), salt, iterations, DERIVED_BYTES * Byte.SIZE);
+        try {
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                    .generateSecret(spec)
+                    .getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError("PBKDF2 is unavailable, although every JDK must provide it", e);
+        }
     }
 
     /** Returns the passphrase string from which the key of a new backup is derived. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +63,28 @@ public final class NativeLibraries {
                 temporary,
                 cache,
                 PREFERRED);
+    }
+
+    /**
+     * Returns a writable directory that allows execution, for a further native library. Tries the JVM's temporary
+     * directory, the directory in {@code quorlite.native.directory}, and the directory that SQLite uses.
+     *
+     * @throws IOException if none of these directories is suitable
+     */
+    public static Path unpackDirectory() throws IOException {
+        List<String> candidates = Stream.of("java.io.tmpdir", PREFERRED, PROPERTIES.get(0))
+                .map(System::getProperty)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        for (String candidate : candidates) {
+            if (allowsExecution(Path.of(candidate))) {
+                return Path.of(candidate);
+            }
+        }
+        throw new IOException("cannot unpack a native library in " + String.join(" or ", candidates)
+                + ": the directory must be writable and allow execution; specify such a directory with -D" + PREFERRED
+                + "=DIR");
     }
 
     /**
