@@ -103,9 +103,9 @@ public final class BackupFiles {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Returns whether the file starts like a backup, encrypted or not. */
+    /** Returns whether the file starts like a backup: plain, compressed or encrypted. */
     public static boolean looksLikeBackup(Path file) throws IOException {
-        return isDatabase(file) || EncryptedBackup.isEncryptedBackup(file);
+        return isDatabase(file) || BackupHeader.isPresent(file);
     }
 
     /**
@@ -119,13 +119,14 @@ public final class BackupFiles {
     }
 
     /**
-     * Reads the metadata of a backup, encrypted or not. Fast: it checks only that the file is not truncated.
+     * Reads the metadata of a plain, compressed or encrypted backup. Fast: it checks only that the file is not truncated.
      *
      * @throws DamagedBackupException if the file is not a backup, or is truncated
      */
     public static Backup read(Path file) throws IOException {
-        if (EncryptedBackup.isEncryptedBackup(file)) {
-            return EncryptedBackup.read(file);
+        BackupHeader header = BackupHeader.read(file);
+        if (header != null) {
+            return header.backup();
         }
         ChecksumTrailer.requirePresent(file);
         return readMetadata(file);

@@ -1,6 +1,5 @@
 package io.quorlite.internal.backup;
 
-import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -31,7 +30,7 @@ public final class EncryptedBackup {
     /** Returns whether the file starts with the first line of an encrypted backup. */
     public static boolean isEncryptedBackup(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return EncryptionHeader.startsWithHeader(in);
+            return EncryptionHeader.isStartOf(in.readNBytes(EncryptionHeader.FIRST_LINE.length()));
         }
     }
 
@@ -71,7 +70,7 @@ public final class EncryptedBackup {
                 }
                 channel.force(true);
             }
-            var unused = read(unfinished);
+            var unused = BackupHeader.read(unfinished);
             decrypt(unfinished, OutputStream.nullOutputStream(), written -> secret, throttle);
             DurableFile.rename(unfinished, file);
         } finally {
@@ -79,23 +78,10 @@ public final class EncryptedBackup {
         }
     }
 
-    /**
-     * Reads an encrypted backup's metadata from its plain-text header, which needs no passphrase. Checks the length of
-     * the encrypted content, but not the content itself.
-     *
-     * @throws DamagedBackupException if the header is unreadable or the file is truncated
-     */
-    static Backup read(Path file) throws IOException {
-        try (InputStream in = open(file)) {
-            EncryptionHeader header = EncryptionHeader.read(in);
-            long chunks = (header.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
-            long whole = header.bytes().length + header.length() + chunks * ChunkCipher.TAG_BYTES;
-            if (Files.size(file) != whole) {
-                throw new DamagedBackupException("the file is truncated or has extra data: it has " + Files.size(file)
-                        + " bytes, expected " + whole);
-            }
-            return header.backup();
-        }
+    /** Returns the size of the complete file that starts with {@code header}. */
+    static long fileBytes(EncryptionHeader header) {
+        long chunks = (header.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
+        return header.bytes().length + header.length() + chunks * ChunkCipher.TAG_BYTES;
     }
 
     /**

@@ -6,15 +6,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
  * The plain-text header of an encrypted backup: lines with a name and a value, terminated by an empty line. It holds
@@ -28,7 +24,7 @@ import javax.crypto.spec.PBEKeySpec;
  * @param check the hash that verifies the passphrase, in hexadecimal
  */
 record EncryptionHeader(Backup backup, long length, int iterations, String salt, String check) {
-    private static final String FIRST_LINE = "quorlite-backup encrypted 1\n";
+    static final String FIRST_LINE = "quorlite-backup encrypted 1\n";
 
     /** The iteration count that OWASP recommends for PBKDF2 with HMAC-SHA-256. */
     static final int ITERATIONS = 600_000;
@@ -41,14 +37,6 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
 
     private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
-
-    /**
-     * The header size limit in bytes. Leaves ample space for the names of the 1,000 SQL databases that a cluster can
-     * have.
-     */
-    private static final int LENGTH_MAX = 1 << 20;
-
-    private static final String HASH = "\nsha256 ";
 
     /** The key material derived from a passphrase. */
     static final class Secret {
@@ -63,7 +51,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
         }
 
         String check() {
-            return sha256(Arrays.copyOfRange(bytes, KEY_BYTES, bytes.length));
+            return HeaderLines.sha256(Arrays.copyOfRange(bytes, KEY_BYTES, bytes.length));
         }
     }
 
@@ -91,15 +79,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
 
     /** Derives the key material. Takes about half a second of CPU time, which also slows down brute-force attacks. */
     static Secret secret(String passphrase, String salt, int iterations) {
-        PBEKeySpec spec = new PBEKeySpec(
-                passphrase.toCharArray(), HexFormat.of().parseHex(salt), iterations, 2 * KEY_BYTES * Byte.SIZE);
-        try {
-            return new Secret(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(spec)
-                    .getEncoded());
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("PBKDF2 is unavailable, although every JDK must provide it", e);
-        }
+        return new Secret(Passphrase.derive(passphrase, HexFormat.of().parseHex(salt), iterations));
     }
 
     ChunkCipher cipher(Secret secret) throws WrongPassphraseException {
@@ -110,23 +90,17 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     }
 
     byte[] bytes() {
-        StringBuilder text = new StringBuilder(FIRST_LINE);
-        BackupMetadata.toRows(backup)
-                .forEach((name, value) -> text.append(name)
-                        .append(' ')
-                        .append(value.replaceAll("\\p{Cntrl}", "?"))
-                        .append('\n'));
-        text.append("length ").append(length).append('\n');
-        text.append("pbkdf2_hmac_sha256 ").append(iterations).append('\n');
-        text.append("salt ").append(salt).append('\n');
-        text.append("check ").append(check);
-        String hash = sha256(text.toString().getBytes(StandardCharsets.UTF_8));
-        return text.append(HASH).append(hash).append("\n\n").toString().getBytes(StandardCharsets.UTF_8);
+        Map<String, String> values = new LinkedHashMap<>(BackupMetadata.toRows(backup));
+        values.put("length", Long.toString(length));
+        values.put("pbkdf2_hmac_sha256", Integer.toString(iterations));
+        values.put("salt", salt);
+        values.put("check", check);
+        return HeaderLines.format(FIRST_LINE, values);
     }
 
-    /** Consumes the first line of the stream and returns whether it is that of an encrypted backup. */
-    static boolean startsWithHeader(InputStream in) throws IOException {
-        return new String(in.readNBytes(FIRST_LINE.length()), StandardCharsets.ISO_8859_1).equals(FIRST_LINE);
+    /** Returns whether a file's first bytes are those of this header. */
+    static boolean isStartOf(byte[] head) {
+        return new String(head, StandardCharsets.ISO_8859_1).startsWith(FIRST_LINE);
     }
 
     /**
@@ -135,21 +109,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
      * @throws DamagedBackupException if the header is missing or corrupt
      */
     static EncryptionHeader read(InputStream in) throws IOException {
-        String text = text(in);
-        int end = text.lastIndexOf(HASH);
-        if (!text.startsWith(FIRST_LINE)
-                || end < 0
-                || !text.substring(end + HASH.length())
-                        .strip()
-                        .equals(sha256(text.substring(0, end).getBytes(StandardCharsets.UTF_8)))) {
-            throw new DamagedBackupException(
-                    "the encryption header is corrupt: its checksum is missing or does not match");
-        }
-        Map<String, String> lines = new TreeMap<>();
-        text.substring(FIRST_LINE.length(), end).lines().forEach(line -> {
-            String[] parts = line.split(" ", 2);
-            lines.put(parts[0], parts.length == 2 ? parts[1] : "");
-        });
+        Map<String, String> lines = HeaderLines.parse(FIRST_LINE, text(in));
         try {
             int iterations = Integer.parseInt(lines.getOrDefault("pbkdf2_hmac_sha256", ""));
             if (iterations < 1 || iterations > ITERATIONS_MAX) {
@@ -171,7 +131,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     private static String text(InputStream in) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         int last = 0;
-        for (int next = in.read(); next >= 0 && text.size() < LENGTH_MAX; next = in.read()) {
+        for (int next = in.read(); next >= 0 && text.size() < HeaderLines.BYTES_MAX; next = in.read()) {
             text.write(next);
             if (next == '\n' && last == '\n') {
                 return text.toString(StandardCharsets.UTF_8);
@@ -180,13 +140,5 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
         }
         throw new DamagedBackupException(
                 "the file is truncated or is not an encrypted backup: its header is incomplete");
-    }
-
-    private static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("SHA-256 is unavailable, although every JDK must provide it", e);
-        }
     }
 }
