@@ -125,8 +125,10 @@ public record EtcdServerConfig(
      */
     public record Security(TlsIdentity identity, CertificateCheck check) {}
 
-    private @Nullable ConnectionSecurity connectionSecurity() {
-        return security == null ? null : new ConnectionSecurity(security.identity(), security.check());
+    private @Nullable ConnectionSecurity connectionSecurity(ServerHostSettings host) {
+        return security == null
+                ? null
+                : new ConnectionSecurity(security.identity(), security.check()).restricting(host.monitoringOnly());
     }
 
     /**
@@ -135,14 +137,15 @@ public record EtcdServerConfig(
      */
     PortConfig port(ClientLimits limits, ServerHostSettings host) {
         return new PortConfig(
-                Stream.concat(host.listeners().stream(), ClientListener.of(listen, connectionSecurity()).stream())
+                Stream.concat(host.listeners().stream(), ClientListener.of(listen, connectionSecurity(host)).stream())
                         .toList(),
                 host.keepAlive(),
                 electionTimeout,
                 new RequestLimits(requestBytesMax).messageBytesMax(),
                 concurrentStreamsMax,
                 limits,
-                pageOrigins);
+                pageOrigins,
+                host.hostMetrics());
     }
 
     /** Returns the cluster version: the major and minor numbers of the reported version, with patch level 0. */

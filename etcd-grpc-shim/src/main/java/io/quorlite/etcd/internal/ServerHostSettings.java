@@ -2,15 +2,42 @@ package io.quorlite.etcd.internal;
 
 import io.quorlite.server.internal.grpc.ClientListener;
 import io.quorlite.server.internal.grpc.KeepAlive;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The settings of an etcd API server that only Quorlite's own node agent can make.
  *
  * @param listeners the addresses to serve besides those in the server's configuration
  * @param learnersMax the number of learners at which the membership API rejects another learner
+ * @param hostMetrics supplies the metrics that listeners for probes alone serve after the server's own
+ * @param monitoringOnly whether a client certificate may read only health checks and metrics
  */
-public record ServerHostSettings(List<ClientListener> listeners, KeepAlive keepAlive, int learnersMax) {
+public record ServerHostSettings(
+        List<ClientListener> listeners,
+        KeepAlive keepAlive,
+        int learnersMax,
+        Supplier<CompletableFuture<String>> hostMetrics,
+        Predicate<X509Certificate> monitoringOnly) {
     public static final ServerHostSettings DEFAULT =
             new ServerHostSettings(List.of(), KeepAlive.DEFAULT, Integer.MAX_VALUE);
+
+    public ServerHostSettings(List<ClientListener> listeners, KeepAlive keepAlive, int learnersMax) {
+        this(listeners, keepAlive, learnersMax, () -> CompletableFuture.completedFuture(""), certificate -> false);
+    }
+
+    public ServerHostSettings withListeners(List<ClientListener> others) {
+        return new ServerHostSettings(others, keepAlive, learnersMax, hostMetrics, monitoringOnly);
+    }
+
+    public ServerHostSettings withHostMetrics(Supplier<CompletableFuture<String>> metrics) {
+        return new ServerHostSettings(listeners, keepAlive, learnersMax, metrics, monitoringOnly);
+    }
+
+    public ServerHostSettings withMonitoringOnly(Predicate<X509Certificate> restricted) {
+        return new ServerHostSettings(listeners, keepAlive, learnersMax, hostMetrics, restricted);
+    }
 }

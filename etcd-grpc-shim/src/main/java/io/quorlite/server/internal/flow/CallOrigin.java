@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate the client's TLS certificate, or null without TLS
  * @param local whether the call came over a Unix socket for local tools, to which file permissions control access
+ * @param monitoringOnly whether the connection may read only health checks and metrics
  */
-public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
+public record CallOrigin(@Nullable X509Certificate certificate, boolean local, boolean monitoringOnly) {
     /**
      * The key of the gRPC call attribute that holds a call's {@link CallOrigin}. The server sets the attribute for its
      * own connections; code that dispatches calls from elsewhere must set it explicitly.
@@ -25,7 +26,11 @@ public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
     /** The channel attribute that is true if the connection is {@link #local}. */
     public static final AttributeKey<Boolean> LOCAL = AttributeKey.valueOf(CallOrigin.class, "local");
 
-    private static final CallOrigin UNKNOWN = new CallOrigin(null, false);
+    /** The channel attribute that is true if the connection is {@link #monitoringOnly}. */
+    public static final AttributeKey<Boolean> MONITORING_ONLY =
+            AttributeKey.valueOf(CallOrigin.class, "monitoringOnly");
+
+    private static final CallOrigin UNKNOWN = new CallOrigin(null, false, false);
 
     public static CallOrigin of(ServerCall<?, ?> call) {
         CallOrigin known = call.getAttributes().get(KEY);
@@ -35,7 +40,8 @@ public record CallOrigin(@Nullable X509Certificate certificate, boolean local) {
     public static CallOrigin of(Channel channel, @Nullable SslHandler tls) {
         return new CallOrigin(
                 tls == null ? null : certificate(tls),
-                Boolean.TRUE.equals(channel.attr(LOCAL).get()));
+                Boolean.TRUE.equals(channel.attr(LOCAL).get()),
+                Boolean.TRUE.equals(channel.attr(MONITORING_ONLY).get()));
     }
 
     private static @Nullable X509Certificate certificate(SslHandler tls) {

@@ -4,12 +4,14 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorlite.server.internal.flow.CallOrigin;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -33,6 +35,7 @@ public final class ConnectionSecurity {
 
     private final Supplier<SSLEngine> engines;
     private final Check check;
+    private final Predicate<X509Certificate> monitoringOnly;
     private final RejectionLog log = new RejectionLog(LoggerFactory.getLogger(ConnectionSecurity.class));
 
     /** Checks a connection whose handshake has succeeded. */
@@ -61,8 +64,18 @@ public final class ConnectionSecurity {
 
     /** @param engines creates the server side of a connection, with its versions and its demand for a certificate */
     public ConnectionSecurity(Supplier<SSLEngine> engines, Check check) {
+        this(engines, check, certificate -> false);
+    }
+
+    private ConnectionSecurity(Supplier<SSLEngine> engines, Check check, Predicate<X509Certificate> monitoringOnly) {
         this.engines = engines;
         this.check = check;
+        this.monitoringOnly = monitoringOnly;
+    }
+
+    /** Returns a copy in which the matching client certificates may read only health checks and metrics. */
+    public ConnectionSecurity restricting(Predicate<X509Certificate> restricted) {
+        return new ConnectionSecurity(engines, check, restricted);
     }
 
     SslHandler newHandler() {
@@ -88,6 +101,10 @@ public final class ConnectionSecurity {
         }
         if (closeIfRejected(channel, tls)) {
             return false;
+        }
+        X509Certificate certificate = CallOrigin.of(channel, tls).certificate();
+        if (certificate != null && monitoringOnly.test(certificate)) {
+            channel.attr(CallOrigin.MONITORING_ONLY).set(true);
         }
         Future<?> recheck = ctx.executor()
                 .scheduleAtFixedRate(

@@ -21,6 +21,7 @@ import io.quorlite.server.internal.http.ServiceFamily;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -69,7 +70,7 @@ public final class GrpcServer {
         this.meter = new ResponseMeter(config.clients().streamsMax());
         this.loops = loops;
         families.forEach(this::add);
-        this.http = http(new HttpMethods(families, services));
+        this.http = http(HttpPaths.of(families), new HttpMethods(families, services));
         // TCP, Unix sockets and probes have separate quotas, so that local tools and health checks can connect when
         // remote clients have exhausted theirs. Unix sockets get the same limit as TCP, because a local Kubernetes API
         // server opens one connection per resource type.
@@ -81,13 +82,12 @@ public final class GrpcServer {
         this.connections = new AcceptLimit("clients", connectionsMax);
         AcceptLimit local = new AcceptLimit("local clients", connectionsMax);
         AcceptLimit probes = new AcceptLimit("monitoring clients", PROBE_CONNECTIONS_MAX);
-        for (boolean tcp : List.of(true, false)) { // the first of the server's addresses is a TCP address, if any is
-            for (ClientListener listener : config.listeners()) {
-                if (listener.isTcp() == tcp) {
-                    servers.add(server(listener, listener.servesOnlyProbes() ? probes : tcp ? connections : local));
-                }
-            }
-        }
+        // The first of the server's addresses is a TCP address for clients, if there is one.
+        config.listeners().stream()
+                .sorted(Comparator.comparing(ClientListener::servesOnlyProbes)
+                        .thenComparing(listener -> !listener.isTcp()))
+                .forEach(listener -> servers.add(server(
+                        listener, listener.servesOnlyProbes() ? probes : listener.isTcp() ? connections : local)));
         this.timers = List.of(
                 every(LeaderGate.intervalMillis(config.electionTimeout()), gate::electionTimeoutPassed),
                 every(STALL_CHECK_MILLIS, this::checkStalledClients));
@@ -177,23 +177,20 @@ public final class GrpcServer {
         return loops.workers().scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    private HttpServerContext http(HttpMethods methods) {
+    private HttpServerContext http(HttpPaths paths, HttpMethods methods) {
         return new HttpServerContext(
-                HttpPaths.of(families),
-                methods,
-                new CorsPolicy(config.pageOrigins()),
-                responseMemory,
-                calls,
-                config.messageBytesMax());
+                paths, methods, new CorsPolicy(config.pageOrigins()), responseMemory, calls, config.messageBytesMax());
     }
 
     private Server server(ClientListener listener, AcceptLimit accepted) {
         SocketAddress address = loops.bindable(listener.address());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         boolean json = listener.protocols().contains(ClientListener.Protocol.JSON);
+        HttpPaths paths =
+                listener.servesOnlyProbes() ? http.probes().appending("/metrics", config.hostMetrics()) : http.probes();
         KeepAlive keepAlive = config.keepAlive();
-        builder.protocolNegotiator(
-                        new PrefaceNegotiator(json ? http : http(new HttpMethods(List.of(), List.of())), listener))
+        builder.protocolNegotiator(new PrefaceNegotiator(
+                        json ? http : http(paths, new HttpMethods(List.of(), List.of())), listener))
                 .channelFactory(() -> loops.listening(address, accepted))
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
@@ -233,7 +230,7 @@ public final class GrpcServer {
         for (BindableService service : family.services()) {
             ServerServiceDefinition definition = MalformedRequests.wrap(service, metered);
             calls.add(definition.getServiceDescriptor());
-            services.add(ServerInterceptors.intercept(definition, guarded));
+            services.add(ServerInterceptors.intercept(definition, guarded, new MonitoringOnlyGate()));
         }
     }
 }

@@ -4,6 +4,8 @@ import io.quorlite.server.ClientLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The settings of a {@link GrpcServer}.
@@ -14,6 +16,7 @@ import java.util.Set;
  * @param concurrentStreamsMax the limit of open streams per connection
  * @param pageOrigins the CORS origins that may call methods over HTTP, such as {@code https://ui.example.org}, or
  *     {@code *} for all
+ * @param hostMetrics supplies the metrics that listeners for probes alone serve after the server's own
  */
 public record PortConfig(
         List<ClientListener> listeners,
@@ -22,4 +25,26 @@ public record PortConfig(
         int messageBytesMax,
         int concurrentStreamsMax,
         ClientLimits clients,
-        Set<String> pageOrigins) {}
+        Set<String> pageOrigins,
+        Supplier<CompletableFuture<String>> hostMetrics) {
+
+    /** Creates settings without metrics of the host. */
+    public PortConfig(
+            List<ClientListener> listeners,
+            KeepAlive keepAlive,
+            Duration electionTimeout,
+            int messageBytesMax,
+            int concurrentStreamsMax,
+            ClientLimits clients,
+            Set<String> pageOrigins) {
+        this(
+                listeners,
+                keepAlive,
+                electionTimeout,
+                messageBytesMax,
+                concurrentStreamsMax,
+                clients,
+                pageOrigins,
+                () -> CompletableFuture.completedFuture(""));
+    }
+}

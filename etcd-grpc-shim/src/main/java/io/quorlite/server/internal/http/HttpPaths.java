@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The server's HTTP GET endpoints, such as {@code /health} and {@code /metrics}, by path. Thread-safe. */
 public record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
@@ -17,6 +18,20 @@ public record HttpPaths(Map<String, ServiceFamily.Probe> probes) {
                 }
             });
         }
+        return new HttpPaths(Map.copyOf(all));
+    }
+
+    /** Returns a copy in which a successful response of {@code path} continues with the supplied text. */
+    public HttpPaths appending(String path, Supplier<CompletableFuture<String>> more) {
+        Map<String, ServiceFamily.Probe> all = new HashMap<>(probes);
+        all.computeIfPresent(
+                path,
+                (key, probe) -> query -> probe.handle(query)
+                        .thenCompose(reply -> reply.status() != 200
+                                ? CompletableFuture.completedFuture(reply)
+                                : more.get()
+                                        .thenApply(text -> new HttpReply(
+                                                200, reply.contentType(), reply.body() + text, reply.noSniff(), ""))));
         return new HttpPaths(Map.copyOf(all));
     }
 
