@@ -40,8 +40,11 @@ public final class ActivityLog implements AutoCloseable {
     private final ScheduledExecutorService steps =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("activity"));
 
+    private volatile @Nullable Fsyncs fsyncs;
+
     private final Deque<Sample> samples = new ArrayDeque<>(); // guarded by this, as are all fields below
     private final Deque<Event> events = new ArrayDeque<>();
+    private final FsyncWindow fsyncWindow = new FsyncWindow();
     private int step;
     private @Nullable Counters counters;
     private @Nullable ClusterView view;
@@ -103,6 +106,7 @@ public final class ActivityLog implements AutoCloseable {
                 certificates.end().get(),
                 certificates.authorities().get());
         counters = Counters.read(store, calls);
+        fsyncs = fsyncWindow.add(store.counts().replication().syncs());
         if (before != null) {
             view.since(before).forEach(change -> record(change.kind(), change.text(), change.facts()));
         }
@@ -126,6 +130,11 @@ public final class ActivityLog implements AutoCloseable {
         List<Event> newerEvents = new ArrayList<>(events);
         newerEvents.removeIf(event -> event.number() <= after || event.number() > step);
         return new Activity(name, started, step, STEP_MILLIS, newer, newerEvents);
+    }
+
+    /** Returns the fsyncs of the last ten minutes, or null before the first sample. Does not block. */
+    public @Nullable Fsyncs fsyncs() {
+        return fsyncs;
     }
 
     @Override

@@ -16,7 +16,7 @@ public final class EtcdSettings {
             entry("listen-client-urls", "use --listen-client HOST:PORT"),
             entry("listen-client-http-urls", "HTTP and gRPC share one port; use --listen-client HOST:PORT"),
             entry("listen-peer-urls", "use --listen-peer HOST:PORT"),
-            entry("listen-metrics-urls", "/metrics is served on the client port and on --listen-admin"),
+            entry("listen-metrics-urls", "use --listen-metrics HOST:PORT"),
             entry("advertise-client-urls", "use --advertise HOST"),
             entry("initial-advertise-peer-urls", "use --advertise HOST"),
             entry("initial-cluster-state", GROWING),

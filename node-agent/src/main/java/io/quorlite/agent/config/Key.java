@@ -16,6 +16,11 @@ public enum Key {
             "the listen addresses of the etcd v3 API, separated by commas"),
     LISTEN_PEER("listen.peer", "--listen-peer HOST:PORT", "", "the listen address for Raft traffic"),
     LISTEN_ADMIN("listen.admin", "--listen-admin HOST:PORT", "", "the listen address of the admin API, which uses TLS"),
+    LISTEN_METRICS(
+            "listen.metrics",
+            "--listen-metrics HOST:PORT",
+            "",
+            "the listen address of a plain HTTP port that serves only health checks and metrics, to anyone"),
     CORS(
             "listen.cors",
             "--cors ORIGIN",
@@ -157,6 +162,11 @@ public enum Key {
             "the type of authentication token: simple, or jwt,sign-method=RS256,priv-key=FILE; use"
                     + " the same value on all nodes"),
     TLS_MODE("tls.mode", "", "none", "auto: mutual TLS on every TCP port; none: plaintext, on loopback addresses only"),
+    TLS_SAN(
+            "tls.san",
+            "--tls-san NAME",
+            "",
+            "further DNS names and IP addresses for this node's certificate, separated by commas"),
     CERTIFICATE_LIFETIME("tls.certificateLifetime", "", "365d", "the validity period of certificates"),
     LOG_LEVEL("log.level", "--log-level LEVEL", "info", "the log level: error, warn, info, debug or trace"),
     LOG_FORMAT("log.format", "--log-format FORMAT", "text", "the log format: text, or json for one object per line"),
@@ -226,7 +236,7 @@ public enum Key {
             case LISTEN_CLIENT -> "port 2379; 127.0.0.1:2379 for run";
             case LISTEN_PEER -> "port 2380, or this node's address in --initial-cluster";
             case LISTEN_ADMIN -> "port 2382 of this node's address";
-            case CORS -> "none";
+            case CORS, LISTEN_METRICS, TLS_SAN -> "none";
             default -> defaultValue;
         };
     }

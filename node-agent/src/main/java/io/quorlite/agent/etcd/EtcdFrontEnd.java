@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -138,11 +139,15 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public EtcdServer startServer(Datastore store, EtcdServerConfig.Builder config) throws IOException {
+    public EtcdServer startServer(
+            Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
+            throws IOException {
         markAsMember();
         listeners.deleteStaleSockets();
         return EtcdServer.start(
-                store, config.access(access).concurrentStreamsMax(streamsMax).build(), serverHost);
+                store,
+                config.access(access).concurrentStreamsMax(streamsMax).build(),
+                serverHost.withHostMetrics(nodeMetrics));
     }
 
     /**

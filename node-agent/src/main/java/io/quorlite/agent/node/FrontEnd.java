@@ -7,6 +7,7 @@ import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.replication.Member;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -17,8 +18,14 @@ public interface FrontEnd {
     /** Completes the configuration with the member's identity and peer port, and opens the store. */
     Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException;
 
-    /** Completes the configuration, which has only the Unix socket for local tools, and starts the server. */
-    EtcdServer startServer(Datastore store, EtcdServerConfig.Builder config) throws IOException;
+    /**
+     * Completes the configuration, which has only the Unix socket for local tools, and starts the server.
+     *
+     * @param nodeMetrics supplies the metrics that a metrics port serves after the server's own
+     */
+    EtcdServer startServer(
+            Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
+            throws IOException;
 
     NodeStatus.Addresses addresses();
 

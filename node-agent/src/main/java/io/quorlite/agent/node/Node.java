@@ -26,19 +26,13 @@ import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.JoinReconciler;
 import io.quorlite.agent.logging.AgentLogging;
 import io.quorlite.agent.pki.CaRecords;
-import io.quorlite.agent.pki.EtcdCaller;
 import io.quorlite.agent.tracing.TraceSettings;
 import io.quorlite.agent.tracing.Traces;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
 import io.quorlite.etcd.EtcdServer;
-import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -132,7 +126,7 @@ final class Node implements AutoCloseable {
         if (frontEnd != null) {
             frontEnd.serveStatus(status::local);
         }
-        EtcdServer server = register(components, startServer(store, settings, folder, security, frontEnd));
+        EtcdServer server = register(components, ClientPorts.start(local, settings, folder, security, frontEnd));
         Admissions admissions = security == null ? null : security.admissions(store);
         TraceSettings.of(configuration)
                 .ifPresent(tracing -> server.calls()
@@ -156,10 +150,11 @@ final class Node implements AutoCloseable {
         RunningConfiguration running = new RunningConfiguration(
                 configuration,
                 reloader,
-                reloadableSettings(store, backupScheduler, compaction, settings.dataDirectory()));
+                reloadableSettings(store, security, backupScheduler, compaction, settings.dataDirectory()));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
+        status.reportFsyncs(activity::fsyncs);
         BackupRoute backups = new BackupRoute(
                 store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
@@ -201,12 +196,19 @@ final class Node implements AutoCloseable {
 
     /** Returns the settings that can change without a restart, each with the action that applies it. */
     private static Map<Key, Consumer<Configuration>> reloadableSettings(
-            Datastore store, BackupScheduler backupScheduler, AutoCompaction compaction, Path dataDirectory) {
+            Datastore store,
+            @Nullable Security security,
+            BackupScheduler backupScheduler,
+            AutoCompaction compaction,
+            Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
         changeable.put(Key.LOG_LEVEL, AgentLogging::setLevel);
         changeable.put(Key.LOG_FORMAT, AgentLogging::setFormat);
         changeable.put(Key.QUOTA, settings -> store.quotaBytes(settings.size(Key.QUOTA)));
         changeable.put(Key.SQL_QUOTA, settings -> store.databases().quotaBytes(NodeSettings.sqlQuota(settings)));
+        if (security != null) {
+            changeable.put(Key.TLS_SAN, settings -> security.extraNames(ExtraNames.of(settings)));
+        }
         for (Key key : HistoryRetention.KEYS) {
             changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));
         }
@@ -256,38 +258,6 @@ final class Node implements AutoCloseable {
                 ? ActivityLog.Certificates.NONE
                 : new ActivityLog.Certificates(
                         security::certificateExpiry, () -> new CaRecords(store.system()).names());
-    }
-
-    private static EtcdServer startServer(
-            Datastore store,
-            NodeSettings settings,
-            DataFolder folder,
-            @Nullable Security security,
-            @Nullable FrontEnd frontEnd)
-            throws IOException {
-        EtcdServerConfig.Builder config = EtcdServerConfig.builder()
-                .electionTimeout(settings.electionTimeout())
-                .requestBytesMax(settings.requestBytesMax())
-                .pageOrigins(settings.pageOrigins());
-        if (frontEnd != null) {
-            return frontEnd.startServer(store, config.listen(localSocket(folder)));
-        }
-        for (PeerAddress address : settings.listenClient()) {
-            config.listen(address.host(), address.port());
-        }
-        if (security != null) {
-            config.security(new EtcdServerConfig.Security(
-                    security.certificates().tls(), security.certificates().etcdCheck()));
-            config.listen(localSocket(folder));
-        }
-        // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
-        config.access(new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true));
-        return EtcdServer.start(store, config.build());
-    }
-
-    private static UnixDomainSocketAddress localSocket(DataFolder folder) throws IOException {
-        Files.deleteIfExists(folder.etcdSocket());
-        return UnixDomainSocketAddress.of(folder.etcdSocket());
     }
 
     /**

@@ -27,12 +27,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's validated settings.
  *
  * @param secured whether the node was set up by {@code init} or {@code join}: it uses mutual TLS on every TCP port, and
  *     other nodes can join its cluster
+ * @param listenMetrics the plain HTTP port for health checks and metrics, or null for none
+ * @param extraNames the DNS names and IP addresses in the node's certificate besides {@code advertiseHost}
  * @param pageOrigins the CORS origins that may call the etcd API from a browser
  * @param advertiseHost the host at which other nodes and clients reach this node, if it uses TLS
  * @param peers the initial members of a static cluster without TLS; empty for a node with TLS, and for a standalone
@@ -47,6 +51,8 @@ public record NodeSettings(
         List<PeerAddress> listenClient,
         PeerAddress listenPeer,
         PeerAddress listenAdmin,
+        @Nullable PeerAddress listenMetrics,
+        List<String> extraNames,
         Set<String> pageOrigins,
         String advertiseHost,
         List<NamedPeer> peers,
@@ -128,6 +134,8 @@ public record NodeSettings(
                 clientAddresses(config, host),
                 peerAddress(config, name, peers, initialCluster, host),
                 address(config, Key.LISTEN_ADMIN, host, ADMIN_PORT),
+                metricsAddress(config),
+                ExtraNames.of(config),
                 pageOrigins(config),
                 host,
                 peers,
@@ -188,6 +196,17 @@ public record NodeSettings(
         PeerAddress address = Addresses.parse(option, text);
         Addresses.requireLoopback(option, address);
         return address;
+    }
+
+    /** Any address is allowed without TLS, because the port gives no access to data. */
+    private static @Nullable PeerAddress metricsAddress(Configuration config) {
+        String text = config.text(Key.LISTEN_METRICS).strip();
+        if (text.startsWith("https://")) {
+            throw config.invalid(
+                    Key.LISTEN_METRICS,
+                    "this port serves only plain HTTP, so give HOST:PORT; the admin port serves the same metrics with TLS");
+        }
+        return text.isEmpty() ? null : Addresses.parse(config.where(Key.LISTEN_METRICS), text);
     }
 
     private static Set<String> pageOrigins(Configuration config) {
@@ -294,6 +313,15 @@ public record NodeSettings(
             Thread.currentThread().interrupt();
             throw new IOException("interrupted during the node's first start", e);
         }
+    }
+
+    /** Returns the DNS names and IP addresses that the node's certificate must have. */
+    public List<String> certificateHosts() {
+        return certificateHosts(extraNames);
+    }
+
+    List<String> certificateHosts(List<String> extra) {
+        return Stream.concat(Stream.of(advertiseHost), extra.stream()).toList();
     }
 
     PeerAddress peerAdvertise() {

@@ -90,7 +90,12 @@ final class Security implements AutoCloseable {
 
     RenewalSettings renewal() {
         return new RenewalSettings(
-                List.of(settings.advertiseHost()), settings.certificateLifetime(), RenewalSettings.RENEW_AT);
+                settings.certificateHosts(), settings.certificateLifetime(), RenewalSettings.RENEW_AT);
+    }
+
+    /** Reissues the node's certificate in the background if its extra DNS names and addresses differ from these. */
+    void extraNames(List<String> names) {
+        certificates.setHosts(settings.certificateHosts(names));
     }
 
     /**
@@ -212,8 +217,12 @@ final class Security implements AutoCloseable {
             String problem = refusal == null ? "the certificate does not belong to this cluster" : refusal;
             return new AdminCaller(AdminCaller.Kind.ANONYMOUS, "", address, problem);
         }
-        AdminCaller.Kind kind =
-                identity.role() == CertificateRole.NODE ? AdminCaller.Kind.NODE : AdminCaller.Kind.ADMIN;
+        AdminCaller.Kind kind = switch (identity.role()) {
+            case NODE -> AdminCaller.Kind.NODE;
+            case ADMIN -> AdminCaller.Kind.ADMIN;
+            case METRICS -> AdminCaller.Kind.METRICS;
+            case CLIENT -> AdminCaller.Kind.ANONYMOUS;
+        };
         return new AdminCaller(kind, identity.name(), address, "", owningMember(certificate, identity));
     }
 

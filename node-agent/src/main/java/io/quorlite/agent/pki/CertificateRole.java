@@ -1,6 +1,7 @@
 package io.quorlite.agent.pki;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -11,7 +12,15 @@ public enum CertificateRole {
     /** The certificate identifies a client of the etcd API, such as kube-apiserver. */
     CLIENT,
     /** The certificate identifies an operator, and is accepted by the etcd API and the admin API. */
-    ADMIN;
+    ADMIN,
+    /**
+     * The certificate identifies a monitoring system, and may read only metrics and health checks. Releases before 0.3
+     * do not know this role, and reject the certificate on every port.
+     */
+    METRICS;
+
+    /** The roles of the certificates in a node's {@code pki/} directory. */
+    static final List<CertificateRole> ON_NODE = List.of(NODE, CLIENT, ADMIN);
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

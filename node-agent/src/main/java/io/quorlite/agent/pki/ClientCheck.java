@@ -35,9 +35,13 @@ public final class ClientCheck implements CertificateCheck {
         return new ClientCheck(clusterId, EnumSet.allOf(CertificateRole.class), denyList, clock);
     }
 
-    /** Returns the check for the admin port, which accepts admin and node certificates. */
+    /** Returns the check for the admin port, which accepts admin, node and metrics-only certificates. */
     public static ClientCheck admin(LongSupplier clusterId, DenyList denyList, InstantSource clock) {
-        return new ClientCheck(clusterId, EnumSet.of(CertificateRole.ADMIN, CertificateRole.NODE), denyList, clock);
+        return new ClientCheck(
+                clusterId,
+                EnumSet.of(CertificateRole.ADMIN, CertificateRole.NODE, CertificateRole.METRICS),
+                denyList,
+                clock);
     }
 
     @Override

@@ -13,9 +13,18 @@ public final class EtcdCaller {
 
     public static Caller of(X509Certificate certificate) {
         return LeafIdentity.of(certificate)
-                .map(identity -> identity.role() == CertificateRole.CLIENT
-                        ? new Caller.User(identity.name(), Long.MAX_VALUE)
-                        : Caller.HOST)
+                .map(identity -> switch (identity.role()) {
+                    case CLIENT -> new Caller.User(identity.name(), Long.MAX_VALUE);
+                    case ADMIN, NODE -> Caller.HOST;
+                    case METRICS -> Caller.NOBODY;
+                })
                 .orElse(Caller.NOBODY);
+    }
+
+    /** Returns whether the server must reject all calls with this certificate, even while authentication is off. */
+    public static boolean isMetricsOnly(X509Certificate certificate) {
+        return LeafIdentity.of(certificate)
+                .filter(identity -> identity.role() == CertificateRole.METRICS)
+                .isPresent();
     }
 }

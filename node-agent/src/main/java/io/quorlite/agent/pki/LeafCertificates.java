@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -113,13 +114,7 @@ public final class LeafCertificates {
         List<GeneralName> names = new ArrayList<>();
         names.add(new GeneralName(GeneralName.uniformResourceIdentifier, identity.uri()));
         if (identity.role() == CertificateRole.NODE) {
-            TreeSet<String> all = new TreeSet<>(List.of("localhost"));
-            hosts.forEach(host -> all.add(canonicalHost(host)));
-            String name = IpLiteral.canonical(identity.name());
-            if (isHost(name)) {
-                all.add(name);
-            }
-            for (String host : all) {
+            for (String host : allHosts(identity, hosts)) {
                 boolean address = IpLiteral.parse(host).isPresent();
                 names.add(new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host));
             }
@@ -127,12 +122,23 @@ public final class LeafCertificates {
         return new GeneralNames(names.toArray(GeneralName[]::new));
     }
 
+    private static Set<String> allHosts(LeafIdentity node, List<String> hosts) {
+        TreeSet<String> all = new TreeSet<>(List.of("localhost"));
+        hosts.forEach(host -> all.add(canonicalHost(host)));
+        String name = IpLiteral.canonical(node.name());
+        if (isHost(name)) {
+            all.add(name);
+        }
+        return all;
+    }
+
     /**
-     * Returns whether a node certificate's subject alternative names include all of {@code hosts}. Always true for
-     * other roles.
+     * Returns whether a node certificate names all of {@code hosts}, and no host that a new certificate would lack.
+     * Always true for other roles.
      */
-    static boolean coversHosts(X509Certificate certificate, List<String> hosts) {
-        if (LeafIdentity.of(certificate).map(LeafIdentity::role).orElse(null) != CertificateRole.NODE) {
+    static boolean hasHosts(X509Certificate certificate, List<String> hosts) {
+        LeafIdentity holder = LeafIdentity.of(certificate).orElse(null);
+        if (holder == null || holder.role() != CertificateRole.NODE) {
             return true;
         }
         try {
@@ -140,9 +146,10 @@ public final class LeafCertificates {
             List<String> named = names == null
                     ? List.of()
                     : names.stream()
+                            .filter(entry -> !entry.get(0).equals(GeneralName.uniformResourceIdentifier))
                             .map(entry -> IpLiteral.canonical(String.valueOf(entry.get(1))))
                             .toList();
-            return named.containsAll(hosts);
+            return named.containsAll(hosts) && allHosts(holder, hosts).containsAll(named);
         } catch (CertificateParsingException e) {
             return false;
         }

@@ -16,7 +16,8 @@ import javax.naming.ldap.Rdn;
 
 /**
  * The identity in a leaf certificate: {@code spiffe://<cluster id>/node/<member id>} for a member,
- * {@code …/client/<name>} for a client and {@code …/admin/<name>} for an admin.
+ * {@code …/client/<name>} for a client, {@code …/admin/<name>} for an admin and {@code …/metrics/<name>} for a
+ * monitoring system.
  *
  * @param memberId 0 unless the holder is a member
  * @param name the holder's name, as in the CN
@@ -24,7 +25,7 @@ import javax.naming.ldap.Rdn;
 public record LeafIdentity(long clusterId, CertificateRole role, long memberId, String name) {
     private static final int URI = 6; // the type number of a URI among subject alternative names, RFC 5280 4.2.1.6
     private static final Pattern FORM =
-            Pattern.compile("spiffe://([0-9a-f]{16})/(node|client|admin)/([A-Za-z0-9._-]{1,64})");
+            Pattern.compile("spiffe://([0-9a-f]{16})/(node|client|admin|metrics)/([A-Za-z0-9._-]{1,64})");
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 

@@ -253,13 +253,22 @@ public final class NodeSecurity implements AutoCloseable {
         started.start();
     }
 
+    /** Changes the DNS names and addresses of the node's certificate, which is then reissued in the background. */
+    public void setHosts(List<String> hosts) {
+        running().setHosts(hosts);
+    }
+
     /** Renews this node's certificates immediately, regardless of their age. Blocks. */
     public void renewNow() throws IOException, CertificateException {
+        running().renewAll();
+    }
+
+    private Renewal running() {
         Renewal running = renewal;
         if (running == null) {
             throw new IllegalStateException("certificate renewal has not been started; call attach first");
         }
-        running.renewAll();
+        return running;
     }
 
     @Override

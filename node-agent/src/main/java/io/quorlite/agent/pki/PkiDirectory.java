@@ -146,7 +146,7 @@ public final class PkiDirectory {
         String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
         Path aside = directory.resolve("old-" + time);
         DurableFile.makePrivateDirectory(aside);
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             for (String suffix : List.of(".crt", ".key")) {
                 Path file = directory.resolve(role.label() + suffix);
                 if (Files.exists(file)) {
@@ -159,7 +159,7 @@ public final class PkiDirectory {
 
     /** Deletes the certificates, private keys and key-encryption keys that a node's failed first start left behind. */
     public void clear() throws IOException {
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             DurableFile.delete(directory.resolve(role.label() + ".crt"));
             DurableFile.delete(directory.resolve(role.label() + ".key"));
             DurableFile.delete(directory.resolve(role.label() + ".key.next"));

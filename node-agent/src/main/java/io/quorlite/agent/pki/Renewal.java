@@ -53,7 +53,7 @@ final class Renewal implements AutoCloseable {
     private final CaRecords caRecords;
     private final KeyEncryptionKeys keys;
     private final DenyList denyList;
-    private final RenewalSettings settings;
+    private volatile RenewalSettings settings;
     private final InstantSource clock;
     private final ScheduledExecutorService thread;
     /**
@@ -124,6 +124,13 @@ final class Renewal implements AutoCloseable {
         if (!same && checkRequested.compareAndSet(false, true)) {
             checkNow();
         }
+    }
+
+    /** Changes the hosts of the node's certificate, and requests a check, which reissues the certificate. */
+    void setHosts(List<String> hosts) {
+        RenewalSettings before = settings;
+        settings = new RenewalSettings(hosts, before.lifetime(), before.renewAt());
+        checkNow();
     }
 
     private void checkNow() {
@@ -241,7 +248,7 @@ final class Renewal implements AutoCloseable {
      */
     private @Nullable IOException renew(Predicate<Credentials> due) {
         IOException failure = null;
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             try {
                 renew(role, due);
             } catch (IOException | CertificateException e) {
@@ -325,7 +332,7 @@ final class Renewal implements AutoCloseable {
         return late
                 || early
                 || !isIssuedBySigningCa(credentials)
-                || !LeafCertificates.coversHosts(certificate, settings.hosts());
+                || !LeafCertificates.hasHosts(certificate, settings.hosts());
     }
 
     /**
@@ -408,6 +415,7 @@ final class Renewal implements AutoCloseable {
                     case NODE -> self;
                     case CLIENT -> LeafIdentity.client(self.clusterId(), NodeSecurity.CLIENT);
                     case ADMIN -> LeafIdentity.admin(self.clusterId(), NodeSecurity.ADMIN);
+                    case METRICS -> throw new IllegalArgumentException("a node stores no metrics-only certificate");
                 });
     }
 

@@ -45,7 +45,7 @@ class NodeSecurityTest {
     @Test
     void initIssuesCertificateForEveryRole() throws Exception {
         X509Certificate authority = directory.trustedCas().get(0);
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             X509Certificate certificate =
                     directory.credentials(role).orElseThrow().certificate();
             certificate.verify(authority.getPublicKey());
@@ -183,7 +183,7 @@ class NodeSecurityTest {
 
         renewal.check();
 
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             directory.credentials(role).orElseThrow().certificate().checkValidity(Date.from(now.instant()));
         }
         renewal.close();
@@ -203,7 +203,7 @@ class NodeSecurityTest {
 
         renewal.check();
 
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             X509Certificate certificate =
                     directory.credentials(role).orElseThrow().certificate();
             assertThat(certificate.getNotAfter())
@@ -270,7 +270,7 @@ class NodeSecurityTest {
         now.advance(Duration.ofDays(300));
         ReloadingIdentity shown = new ReloadingIdentity(now);
         Renewal renewal = new Renewal(directory, shown, records, new DenyList(), settings, now);
-        for (CertificateRole role : CertificateRole.values()) {
+        for (CertificateRole role : CertificateRole.ON_NODE) {
             Files.createDirectories(folder.resolve("pki/" + role.label() + ".key.next.new/in-the-way"));
         }
 

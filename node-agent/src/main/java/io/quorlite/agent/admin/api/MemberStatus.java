@@ -1,5 +1,6 @@
 package io.quorlite.agent.admin.api;
 
+import io.quorlite.agent.activity.Fsyncs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param lagEntries the number of committed entries that the member has not applied; for a member that does not
  *     respond, the number that it has not received
  * @param message a one-sentence description for operators
+ * @param disk the space on the disk of the member's data directory
+ * @param fsyncs the recent fsyncs of the member's Raft log
  */
 public record MemberStatus(
         String id,
@@ -35,7 +38,9 @@ public record MemberStatus(
         @Nullable Integer weight,
         @Nullable Boolean draining,
         @Nullable Boolean copying,
-        String message) {
+        String message,
+        NodeStatus.@Nullable Disk disk,
+        @Nullable Fsyncs fsyncs) {
     /**
      * Returns a copy of this status that uses {@code recordedVersion} if the member's version is unknown.
      *
@@ -63,7 +68,9 @@ public record MemberStatus(
                 weight,
                 draining,
                 copying,
-                message);
+                message,
+                disk,
+                fsyncs);
     }
 
     public boolean isVoter() {

@@ -1,5 +1,6 @@
 package io.quorlite.agent.admin.api;
 
+import io.quorlite.agent.activity.Fsyncs;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param databases the node's SQL databases, or null if there are none
  * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
  * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
+ * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
  */
 public record NodeStatus(
         String apiVersion,
@@ -45,10 +47,11 @@ public record NodeStatus(
         @Nullable Disk disk,
         @Nullable List<DatabaseStatus> databases,
         @Nullable SqlQuotaUsage sqlRoom,
-        @Nullable IndexMemory indexMemory) {
+        @Nullable IndexMemory indexMemory,
+        @Nullable Fsyncs fsyncs) {
     public static final String KIND = "NodeStatus";
 
-    /** Creates a status without information on disk space, SQL databases or the key index. */
+    /** Creates a status without information on disk space, SQL databases, the key index or fsyncs. */
     public NodeStatus(
             String apiVersion,
             String kind,
@@ -97,6 +100,7 @@ public record NodeStatus(
                 certNotAfter,
                 addresses,
                 progress,
+                null,
                 null,
                 null,
                 null,

@@ -108,7 +108,7 @@ public final class AdminRoutes {
                         "/v1/threads",
                         Access.OPERATE,
                         request -> new AdminReply(200, "text/plain; charset=utf-8", ThreadDump.text()))
-                .add("GET", "/metrics", Access.READ, request -> metrics());
+                .add("GET", "/metrics", Access.METRICS, request -> metrics());
         KeyRoutes.add(routes, node.store());
         KeyRows.add(routes, node.store());
         DatabaseRoutes.add(routes, node.store().databases());

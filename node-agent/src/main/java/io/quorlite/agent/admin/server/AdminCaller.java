@@ -25,6 +25,8 @@ public record AdminCaller(Kind kind, String name, String address, String problem
         ADMIN,
         /** Another node of the cluster, which authenticated with its node certificate. */
         NODE,
+        /** A remote caller that authenticated with a metrics-only certificate. */
+        METRICS,
         /** A remote caller that presented no client certificate, or one that was rejected. */
         ANONYMOUS
     }
@@ -36,7 +38,9 @@ public record AdminCaller(Kind kind, String name, String address, String problem
          * join token.
          */
         ANYONE,
-        /** The route only reads, and is open to every authenticated caller. */
+        /** The route returns metrics, and is open to every authenticated caller. */
+        METRICS,
+        /** The route only reads, and is open to local callers, admins and nodes. */
         READ,
         /** The route changes the cluster or returns sensitive data, and is open to local callers, admins and nodes. */
         OPERATE
@@ -47,8 +51,8 @@ public record AdminCaller(Kind kind, String name, String address, String problem
     boolean isAllowed(Access access) {
         return switch (access) {
             case ANYONE -> true;
-            case READ -> kind != Kind.ANONYMOUS;
-            case OPERATE -> kind == Kind.LOCAL || kind == Kind.ADMIN || kind == Kind.NODE;
+            case METRICS -> kind != Kind.ANONYMOUS;
+            case READ, OPERATE -> kind == Kind.LOCAL || kind == Kind.ADMIN || kind == Kind.NODE;
         };
     }
 }

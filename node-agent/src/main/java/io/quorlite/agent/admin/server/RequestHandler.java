@@ -80,9 +80,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         if (!request.caller().isAllowed(match.route().access())) {
-            String certificateProblem = request.caller().problem();
-            String problem = certificateProblem.isEmpty() ? "no client certificate was presented" : certificateProblem;
-            respond(ctx, forbidden(request, problem, " This request requires an admin certificate."), keepAlive);
+            String needed =
+                    match.route().access() == AdminCaller.Access.METRICS ? "a metrics-only or admin" : "an admin";
+            respond(
+                    ctx,
+                    forbidden(request, problem(request.caller()), " This request requires " + needed + " certificate."),
+                    keepAlive);
             return;
         }
         ctx.channel().config().setAutoRead(false);
@@ -95,6 +98,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         } catch (RejectedExecutionException e) {
             respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
         }
+    }
+
+    private static String problem(AdminCaller caller) {
+        if (caller.kind() == AdminCaller.Kind.METRICS) {
+            return "a metrics-only certificate may read only metrics and health checks";
+        }
+        return caller.problem().isEmpty() ? "no client certificate was presented" : caller.problem();
     }
 
     private static AdminRequest request(

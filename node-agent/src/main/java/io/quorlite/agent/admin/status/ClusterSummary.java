@@ -256,7 +256,9 @@ final class ClusterSummary {
                 known.attributes().weight(),
                 known.attributes().draining(),
                 progress != null && progress.copying(),
-                health.message());
+                health.message(),
+                status == null ? null : status.disk(),
+                status == null ? null : status.fsyncs());
     }
 
     /**

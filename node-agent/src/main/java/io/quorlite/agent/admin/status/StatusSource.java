@@ -1,5 +1,6 @@
 package io.quorlite.agent.admin.status;
 
+import io.quorlite.agent.activity.Fsyncs;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.admin.api.NodeStatus;
@@ -42,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ public final class StatusSource implements AutoCloseable {
     private final LocalNode node;
     private final @Nullable PeerQuery peerQuery;
     private final ExecutorService callers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status"));
+    private volatile Supplier<@Nullable Fsyncs> fsyncs = () -> null;
 
     /** Queries another member's status through its peer port. Blocks. */
     public interface PeerQuery {
@@ -110,7 +113,13 @@ public final class StatusSource implements AutoCloseable {
                 disk(),
                 databases(),
                 sqlQuotaUsage(),
-                node.store().indexMemory());
+                node.store().indexMemory(),
+                fsyncs.get());
+    }
+
+    /** Sets the source of {@link NodeStatus#fsyncs}, which starts later than this object. */
+    public void reportFsyncs(Supplier<@Nullable Fsyncs> source) {
+        fsyncs = source;
     }
 
     /**

@@ -32,7 +32,8 @@ public final class ConfigOptions {
             if (!key.option().isEmpty() && key != Key.DATA_DIR && mixin.findOption(key.option()) == null) {
                 mixin.addOption(OptionSpec.builder(key.option())
                         .paramLabel(key.valueLabel())
-                        .type(String.class)
+                        .type(key == Key.TLS_SAN ? String[].class : String.class) // an array may be repeated
+                        .arity("1")
                         .description(help(key))
                         .build());
             }

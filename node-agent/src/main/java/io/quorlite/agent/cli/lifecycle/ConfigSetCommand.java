@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Changes settings, and saves them in config.d/90-set.yaml next to the configuration file."
-                    + " A running node applies log.level, log.format, storage.*, compaction.* and backup.*"
+                    + " A running node applies log.level, log.format, storage.*, compaction.*, backup.* and tls.san"
                     + " immediately. Other settings need a restart, or are rejected if they are fixed by init or join.",
             "After you edit a configuration file by hand, reload it with kill -HUP or systemctl reload."
         })

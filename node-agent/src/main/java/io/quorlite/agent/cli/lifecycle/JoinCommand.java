@@ -243,7 +243,7 @@ public final class JoinCommand extends AgentCommand {
                 certificateRequest,
                 setup.name(),
                 new PeerAddress(setup.host(), node.listenPeer().port()).toString(),
-                List.of(setup.host()),
+                node.certificateHosts(),
                 List.of("https://"
                         + new PeerAddress(
                                 setup.host(), node.listenClient().get(0).port())),

@@ -26,6 +26,7 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -238,10 +239,15 @@ public final class NodeSetup {
 
     /** Returns the addresses that {@code node} listens on, each with the option that sets it. */
     static List<Port> ports(NodeSettings node) {
-        return List.of(
+        List<Port> ports = new ArrayList<>(List.of(
                 new Port(Key.LISTEN_CLIENT.option(), node.listenClient().get(0)),
                 new Port(Key.LISTEN_PEER.option(), node.listenPeer()),
-                new Port(Key.LISTEN_ADMIN.option(), node.listenAdmin()));
+                new Port(Key.LISTEN_ADMIN.option(), node.listenAdmin())));
+        PeerAddress metrics = node.listenMetrics();
+        if (metrics != null) {
+            ports.add(new Port(Key.LISTEN_METRICS.option(), metrics));
+        }
+        return ports;
     }
 
     /**

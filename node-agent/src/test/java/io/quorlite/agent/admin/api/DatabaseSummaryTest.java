@@ -64,6 +64,7 @@ class DatabaseSummaryTest {
                 null,
                 List.of(database),
                 null,
+                null,
                 null);
     }
 }

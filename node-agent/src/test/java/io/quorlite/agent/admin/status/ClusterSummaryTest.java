@@ -81,7 +81,8 @@ class ClusterSummaryTest {
                 disk,
                 null,
                 sqlRoom,
-                index);
+                index,
+                null);
     }
 
     private static String hex(long id) {

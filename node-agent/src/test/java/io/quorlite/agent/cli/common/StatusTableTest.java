@@ -44,7 +44,9 @@ class StatusTableTest {
                 0,
                 false,
                 false,
-                "Healthy with 2 known peers");
+                "Healthy with 2 known peers",
+                null,
+                null);
     }
 
     private static MemberStatus down(int number) {
@@ -69,7 +71,9 @@ class StatusTableTest {
                 0,
                 false,
                 false,
-                "not reachable: connection refused");
+                "not reachable: connection refused",
+                null,
+                null);
     }
 
     private static ClusterStatus cluster(

@@ -1,0 +1,88 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.admin.status.LocalNode;
+import io.quorlite.agent.admin.status.NodeMetrics;
+import io.quorlite.agent.config.DataFolder;
+import io.quorlite.agent.pki.EtcdCaller;
+import io.quorlite.etcd.AccessConfig;
+import io.quorlite.etcd.EtcdServer;
+import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.replication.PeerAddress;
+import io.quorlite.server.internal.grpc.ClientListener;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the etcd API server on a node's client addresses, its Unix socket and its metrics port. */
+final class ClientPorts {
+    private ClientPorts() {}
+
+    static EtcdServer start(
+            LocalNode node,
+            NodeSettings settings,
+            DataFolder folder,
+            @Nullable Security security,
+            @Nullable FrontEnd frontEnd)
+            throws IOException {
+        EtcdServerConfig.Builder config = EtcdServerConfig.builder()
+                .electionTimeout(settings.electionTimeout())
+                .requestBytesMax(settings.requestBytesMax())
+                .pageOrigins(settings.pageOrigins());
+        CompletableFuture<EtcdServer> started = new CompletableFuture<>();
+        // Rendering reads the Raft log's status and the disk's, so it must not run on an event loop of the clients.
+        Supplier<CompletableFuture<String>> nodeMetrics =
+                () -> started.thenApplyAsync(server -> NodeMetrics.text(node, server));
+        EtcdServer server = frontEnd != null
+                ? frontEnd.startServer(node.store(), config.listen(localSocket(folder)), nodeMetrics)
+                : EtcdServer.start(
+                        node.store(),
+                        complete(config, settings, folder, security),
+                        ServerHostSettings.DEFAULT
+                                .withListeners(metricsListeners(settings))
+                                .withHostMetrics(nodeMetrics)
+                                .withMonitoringOnly(EtcdCaller::isMetricsOnly));
+        started.complete(server);
+        return server;
+    }
+
+    private static EtcdServerConfig complete(
+            EtcdServerConfig.Builder config, NodeSettings settings, DataFolder folder, @Nullable Security security)
+            throws IOException {
+        for (PeerAddress address : settings.listenClient()) {
+            config.listen(address.host(), address.port());
+        }
+        if (security != null) {
+            config.security(new EtcdServerConfig.Security(
+                    security.certificates().tls(), security.certificates().etcdCheck()));
+            config.listen(localSocket(folder));
+        }
+        // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
+        config.access(new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true));
+        return config.build();
+    }
+
+    private static List<ClientListener> metricsListeners(NodeSettings settings) {
+        PeerAddress address = settings.listenMetrics();
+        return address == null
+                ? List.of()
+                : List.of(new ClientListener(
+                        new InetSocketAddress(address.host(), address.port()),
+                        true,
+                        null,
+                        Set.of(ClientListener.Protocol.PROBES),
+                        false,
+                        Set.of()));
+    }
+
+    private static UnixDomainSocketAddress localSocket(DataFolder folder) throws IOException {
+        Files.deleteIfExists(folder.etcdSocket());
+        return UnixDomainSocketAddress.of(folder.etcdSocket());
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.pki.IpLiteral;
+import io.quorlite.agent.pki.LeafCertificates;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads {@code tls.san}: the DNS names and IP addresses that a node's certificate has besides the advertised host.
+ * Several nodes may share a name, such as a load balancer's, because peers identify each other by member ID. The limits
+ * are those that every release applies to a join request.
+ */
+final class ExtraNames {
+    /** A join request lists the advertised host twice. */
+    private static final int NAMES_MAX = LeafCertificates.HOSTS_MAX - 2;
+
+    private static final int LENGTH_MAX = 200;
+    private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::");
+
+    private ExtraNames() {}
+
+    /**
+     * Returns the distinct names in canonical form.
+     *
+     * @throws AgentException if a name is not valid in a certificate, or there are too many
+     */
+    static List<String> of(Configuration config) {
+        List<String> names = config.texts(Key.TLS_SAN).stream()
+                .map(text -> canonical(config, text))
+                .distinct()
+                .toList();
+        if (names.size() > NAMES_MAX) {
+            throw config.invalid(Key.TLS_SAN, "has " + names.size() + " names; the limit is " + NAMES_MAX);
+        }
+        return names;
+    }
+
+    private static String canonical(Configuration config, String text) {
+        if (text.contains("*")) {
+            throw config.invalid(Key.TLS_SAN, "'" + text + "' is a wildcard; list each name instead");
+        }
+        if (text.length() > LENGTH_MAX) {
+            throw config.invalid(Key.TLS_SAN, "'" + text + "' is longer than " + LENGTH_MAX + " characters");
+        }
+        String name;
+        try {
+            name = LeafCertificates.canonicalHost(text.replaceFirst("^\\[(.*)]$|^(.*)\\.$", "$1$2"));
+        } catch (IllegalArgumentException e) {
+            throw malformed(config, text);
+        }
+        if (name.matches("[0-9.]+") && IpLiteral.parse(name).isEmpty()) {
+            throw malformed(config, text);
+        }
+        if (UNSPECIFIED.contains(name)) {
+            throw config.invalid(
+                    Key.TLS_SAN, "'" + text + "' is a listen address; give an address that clients connect to");
+        }
+        return name;
+    }
+
+    private static AgentException malformed(Configuration config, String text) {
+        return config.invalid(
+                Key.TLS_SAN,
+                "'" + text + "' is neither a DNS name nor an IP address; give one such as etcd.example.org or"
+                        + " 192.0.2.10, without a scheme or port");
+    }
+}
