@@ -54,7 +54,8 @@ class StatusPageTest {
         AgentNode n1 = cluster.node(1);
         browser.open(address);
         browser.awaitText("Healthy", "0 nodes of 1", "n1", "leader", "n1 started");
-        picture(browser, "one");
+        browser.awaitText("Version", "Free disk space", "Fsyncs over 128 ms");
+        showsBackups(browser);
 
         // Make every poll return all events. Overlapping requests, as after a tab switch, also return duplicates.
         browser.evaluate("{ const ask = window.fetch; window.fetch = (path, how) =>"
@@ -82,6 +83,33 @@ class StatusPageTest {
         browser.open("about:blank");
         browser.open(address.replaceAll("#.*", ""));
         browser.awaitText("No response", "access key is missing or wrong");
+    }
+
+    /** Replaces parts of the node's responses, because a test cannot make a disk slow or wait for an old backup. */
+    private static void showsBackups(HeadlessBrowser browser) throws Exception {
+        assertThat(browser.evaluate("document.getElementById('backups').innerText"))
+                .contains("Last scheduled backup", "Continuous backup\noff");
+        browser.evaluate("""
+                window.real = window.fetch;
+                window.shipped = { target: 's3://backups/<b>site</b>', node: 'n1', revision: '0', pendingSeconds: '3' };
+                window.fetch = async (path, how) => {
+                  const reply = await window.real(path, how);
+                  if (path !== '/v1/status') return reply;
+                  const status = await reply.json();
+                  status.backup = { lastSuccess: '2027-01-05T11:31:00Z', ageSeconds: '10800', node: 'n1', sizeBytes: '5000000' };
+                  status.continuousBackup = window.shipped;
+                  status.members[0].fsyncs = { windowSeconds: 600, total: 2000, slow: 31, slowMillis: 128 };
+                  return Response.json(status);
+                }; ''
+                """);
+        browser.awaitText("3 h ago", "starting", "s3://backups/<b>site</b>", "none yet", "31 of 2,000 in 10 min");
+        browser.evaluate("""
+                Object.assign(window.shipped, { earliest: '2026-12-29T09:00:00Z', latest: '2027-01-05T14:31:07.250Z',
+                  revision: '12345', pendingSeconds: '200', failure: 'connection refused' }); ''
+                """);
+        browser.awaitText("failing", "2026-12-29 09:00:00 UTC", "2027-01-05 14:31:07 UTC", "revision 12,345");
+        picture(browser, "one");
+        browser.evaluate("window.fetch = window.real; ''");
     }
 
     private static void picture(HeadlessBrowser browser, String name) throws Exception {

@@ -7,6 +7,7 @@ const STATUS_EVERY = 2; // fetch the status only on every second poll, because t
 const KEPT_MILLIS = 600_000;
 const EVENTS_SHOWN = 30;
 const DATABASES_SHOWN = 12;
+const PENDING_SECONDS_MAX = 15; // the longest upload interval, and time for the upload
 
 const at = id => document.getElementById(id);
 const charts = [
@@ -37,7 +38,9 @@ function span(millis) {
   return Math.max(0, Math.floor(millis / unit)) + " " + name;
 }
 
-const plural = (count, word) => count + " " + word + (count === 1 ? "" : "s");
+const count = number => Number(number).toLocaleString("en");
+const plural = (number, word) => number + " " + word + (number === 1 ? "" : "s");
+const utc = time => new Date(time).toISOString().slice(0, 19).replace("T", " ") + " UTC";
 
 // ---- the parts of the page
 
@@ -76,19 +79,47 @@ function member(one, mixed) {
   pairs(facts, [
     ...one.lagEntries ? [["Lag", one.lagEntries === "1" ? "1 entry" : one.lagEntries + " entries"]] : [],
     ...one.dbSizeBytes ? [["Database", size(one.dbSizeBytes)]] : [],
+    ...one.disk ? [disk(one.disk)] : [],
+    ...one.fsyncs ? [fsyncs(one.fsyncs)] : [],
     ...one.certNotAfter ? [["Certificate", left < 0 ? "expired" : span(left) + " left", left < 14 * 86_400_000 ? "fair" : ""]] : [],
     ["Address", one.peerAddress],
-    ...mixed ? [["Version", one.version || "?"]] : [],
+    ["Version", one.version || "unknown", mixed ? "fair" : ""],
   ]);
   item.append(head, facts);
   if (one.state !== "healthy") item.append(element("p", "message", one.message));
   return item;
 }
 
-/** Returns the row for the last scheduled backup, or no row if none has succeeded yet. */
-function backup(made) {
-  if (!made?.lastSuccess) return [];
-  return [["Last backup", span(1000 * made.ageSeconds) + " ago", made.failure ? "bad" : "", "on " + made.node]];
+function disk(space) {
+  const colour = { enough: "", scarce: "fair" }[space.room] ?? "bad";
+  return ["Free disk space", size(space.freeBytes), colour, "of " + size(space.totalBytes)];
+}
+
+/** Highlights slow fsyncs from one in a hundred on, because occasional ones are normal. */
+function fsyncs(recent) {
+  return [`Fsyncs over ${recent.slowMillis} ms`, count(recent.slow), 100 * recent.slow > recent.total ? "fair" : "",
+    `of ${count(recent.total)} in ${span(1000 * recent.windowSeconds)}`];
+}
+
+function lastBackup(made) {
+  if (!made?.lastSuccess) return ["Last scheduled backup", made?.failure ? "failed" : "none yet", made?.failure ? "bad" : ""];
+  return ["Last scheduled backup", span(1000 * made.ageSeconds) + " ago", made.failure ? "bad" : "", `${size(made.sizeBytes)}, by ${made.node}`];
+}
+
+function continuousBackup(shipped) {
+  if (!shipped) return [["Continuous backup", "off"]];
+  const pending = Number(shipped.pendingSeconds);
+  const [state, colour] = shipped.failure ? ["failing", "bad"]
+    : !shipped.earliest ? ["starting", "fair"]
+    : pending > PENDING_SECONDS_MAX ? [span(1000 * pending) + " behind", "fair"]
+    : ["up to date", ""];
+  return [
+    ["Continuous backup", state, colour, "to " + shipped.target + (shipped.node ? ", by " + shipped.node : "")],
+    ["Earliest restorable time", shipped.earliest ? utc(shipped.earliest) : "none yet"],
+    shipped.earliest && shipped.latest
+      ? ["Latest restorable time", utc(shipped.latest), colour, "revision " + count(shipped.revision)]
+      : ["Latest restorable time", "none yet"],
+  ];
 }
 
 function showStatus(status) {
@@ -102,10 +133,10 @@ function showStatus(status) {
   at("warnings").replaceChildren(...status.warnings.map(warning => element("li", "", warning.text)));
   pairs(at("facts"), [
     ["Fault tolerance", plural(status.faultTolerance, "node"), status.ha ? "" : "fair", "of " + status.members.length],
-    ["Revision", Number(status.revision).toLocaleString("en")],
+    ["Revision", count(status.revision)],
     ["Database", size(status.dbSizeBytes), "", "of " + size(status.quotaBytes)],
-    ...backup(status.backup),
   ]);
+  pairs(at("backups"), [lastBackup(status.backup), ...continuousBackup(status.continuousBackup)]);
   const mixed = new Set(status.members.map(one => one.version).filter(Boolean)).size > 1;
   at("members").replaceChildren(...status.members.map(one => member(one, mixed)));
   showDatabases(status.databases || [], status.sqlRoom);
