@@ -26,7 +26,12 @@ public record ScrapeConfiguration(
     public record Target(String address, String name) {}
 
     /** The CA certificate that Prometheus trusts, and its client certificate and key. */
-    public record Tls(Path authority, Path certificate, Path key) {}
+    public record Tls(Path authority, Path certificate, Path key, boolean metricsOnly) {
+        /** Returns a sentence on what the key grants. */
+        public String access() {
+            return metricsOnly ? "The key can read only metrics." : "The key grants admin access to the cluster.";
+        }
+    }
 
     /**
      * Returns the name of the Prometheus scrape job. It contains {@code etcd}, because etcd's published alert rules and
@@ -52,8 +57,7 @@ public record ScrapeConfiguration(
                 .append("  - job_name: " + quoted(job()) + "\n");
         if (tls != null) {
             text.append("    scheme: https\n")
-                    .append("    # The Prometheus user must be able to read these files. The key grants admin access"
-                            + " to the cluster.\n")
+                    .append("    # The Prometheus user must be able to read these files. " + tls.access() + "\n")
                     .append("    tls_config:\n")
                     .append("      ca_file: " + quoted(tls.authority()) + "\n")
                     .append("      cert_file: " + quoted(tls.certificate()) + "\n")

@@ -242,6 +242,12 @@ public final class CaRotation implements AutoCloseable {
                 .map(rotation -> SpkiPin.parse(rotation.to()));
     }
 
+    /** Returns the public key hash of the CA that the rotation in progress will drop, or empty without a rotation. */
+    static Optional<String> leavingCa(SystemRecords records) {
+        return records.get(RECORD)
+                .map(found -> RecordJson.read(found, Rotation.class).from());
+    }
+
     private List<String> waitingFor(Rotation rotation) {
         Predicate<NodeCertificate> done = rotation.phase() == Phase.BELIEVE
                 ? node -> node.believed().contains(rotation.to())

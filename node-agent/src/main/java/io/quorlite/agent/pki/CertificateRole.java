@@ -1,5 +1,7 @@
 package io.quorlite.agent.pki;
 
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,17 @@ public enum CertificateRole {
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Parses the role of a certificate that {@code certs issue} may create.
+     *
+     * @param source the option or field that supplied the role, for the error message
+     */
+    public static CertificateRole ofExternal(String source, String word) {
+        return of(word).filter(role -> role != NODE)
+                .orElseThrow(() -> new AgentException(
+                        ExitCode.USAGE, source + " must be client, metrics or admin, not '" + word + "'"));
     }
 
     static Optional<CertificateRole> of(String word) {

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * {@code pki/cert/<serial>}, so that the certificate can be listed and revoked.
  *
  * @param serial the serial number, in hexadecimal
- * @param role {@code node}, {@code client} or {@code admin}
+ * @param role {@code node}, {@code client}, {@code admin} or {@code metrics}
  * @param memberId the member ID, as 16 hexadecimal digits; null unless the role is {@code node}
  * @param keptBy the hexadecimal ID of the member whose data directory stores the private key; null if unknown
  * @param issuer the public key hash of the issuing CA
+ * @param external null unless {@code certs issue} created the certificate
  */
 public record IssuedCertificate(
         String serial,
@@ -24,7 +25,8 @@ public record IssuedCertificate(
         @Nullable String keptBy,
         String issuer,
         long notBeforeSeconds,
-        long notAfterSeconds) {
+        long notAfterSeconds,
+        @Nullable External external) {
     static final String RECORDS = "pki/cert/";
 
     static IssuedCertificate of(X509Certificate certificate, LeafIdentity identity, SpkiPin issuer, long keptBy) {
@@ -36,7 +38,27 @@ public record IssuedCertificate(
                 keptBy == 0 ? null : LeafIdentity.hex(keptBy),
                 issuer.toString(),
                 certificate.getNotBefore().toInstant().getEpochSecond(),
-                certificate.getNotAfter().toInstant().getEpochSecond());
+                certificate.getNotAfter().toInstant().getEpochSecond(),
+                null);
+    }
+
+    /**
+     * The additional description of an {@linkplain ExternalCertificates external certificate}.
+     *
+     * @param location the host and directory that the certificate was written to
+     * @param lifetimeSeconds the requested lifetime, which the CA's expiry may have shortened
+     * @param replacedBy the serial number of the certificate that renewed this one, or null
+     */
+    public record External(
+            String location, long lifetimeSeconds, @Nullable String replacedBy) {}
+
+    IssuedCertificate with(External description) {
+        return new IssuedCertificate(
+                serial, role, name, memberId, keptBy, issuer, notBeforeSeconds, notAfterSeconds, description);
+    }
+
+    IssuedCertificate replacedBy(String successor) {
+        return external == null ? this : with(new External(external.location(), external.lifetimeSeconds(), successor));
     }
 
     public boolean isExpired(Instant now) {

@@ -87,7 +87,7 @@ public final class Revocations {
     }
 
     /**
-     * Returns the changes to the cluster metadata that revoke all valid client and admin certificates with the given
+     * Returns the changes to the cluster metadata that revoke all client, metrics-only and admin certificates with the given
      * name.
      */
     public List<Change> ofHolder(String name, String reason) {
@@ -97,12 +97,18 @@ public final class Revocations {
                 .toList();
     }
 
-    /** Returns the matching certificates that are neither expired nor revoked, newest first. */
+    /** Returns the change that revokes one certificate, even an expired one, which is then no longer reported. */
+    public List<Change> ofCertificate(IssuedCertificate certificate, String reason) {
+        return isRevoked(certificate.serial()) ? List.of() : List.of(of(certificate, reason));
+    }
+
+    /** Returns the matching certificates that are not revoked, and unexpired or external, newest first. */
     private Stream<IssuedCertificate> validCertificates(Predicate<IssuedCertificate> among) {
         Instant now = clock.instant();
         return new CaRecords(records)
                 .issued().stream()
-                        .filter(certificate -> !certificate.isExpired(now) && among.test(certificate))
+                        .filter(certificate -> !certificate.isExpired(now) || certificate.external() != null)
+                        .filter(among)
                         .filter(certificate -> !isRevoked(certificate.serial()))
                         .sorted(Comparator.comparingLong(IssuedCertificate::notBeforeSeconds)
                                 .reversed());

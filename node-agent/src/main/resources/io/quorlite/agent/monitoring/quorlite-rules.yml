@@ -70,6 +70,14 @@ groups:
           summary: 'The certificate of node {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days and was not renewed automatically.'
           description: 'Renew the certificate on that host: node-agent certs renew. Check node.log for renewal errors.'
 
+      - alert: QuorliteIssuedCertificateDue
+        expr: max by (job, cluster) (quorlite_issued_certificates_due) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} issued certificates of cluster {{ $labels.cluster }} need a renewal, because of their expiry or a CA rotation.'
+          description: 'List them: node-agent certs status. Renew each on its host: node-agent certs issue --renew --dir DIR.'
+
       - alert: QuorliteAuthorityEndsSoon
         expr: max by (job, cluster) (quorlite_certificate_not_after_timestamp_seconds{certificate="authority"} - time()) / 86400 < 90
         for: 1h

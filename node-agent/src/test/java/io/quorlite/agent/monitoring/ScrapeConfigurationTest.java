@@ -22,7 +22,7 @@ class ScrapeConfigurationTest {
 
     @Test
     void scrapesAllNodesInOneJobWithEtcdPrefix() {
-        Tls tls = new Tls(Path.of("/pki/ca.crt"), Path.of("/pki/admin.crt"), Path.of("/pki/admin.key"));
+        Tls tls = new Tls(Path.of("/pki/ca.crt"), Path.of("/pki/admin.crt"), Path.of("/pki/admin.key"), false);
         ScrapeConfiguration configuration = new ScrapeConfiguration(
                 "c1", List.of(new Target("h1:2382", "n1"), new Target("[::1]:2382", "n2")), tls);
 

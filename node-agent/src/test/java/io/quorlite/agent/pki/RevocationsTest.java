@@ -19,7 +19,7 @@ class RevocationsTest {
     /** Records an admin certificate whose key is stored in member {@code keptBy}'s directory. */
     private void issued(String serial, long keptBy, long notAfterSeconds) {
         IssuedCertificate certificate = new IssuedCertificate(
-                serial, "admin", "admin", null, LeafIdentity.hex(keptBy), "sha256:00", 1, notAfterSeconds);
+                serial, "admin", "admin", null, LeafIdentity.hex(keptBy), "sha256:00", 1, notAfterSeconds, null);
         records.commit(new SystemTxn(List.of(), List.of(certificate.recordChange())))
                 .join();
     }

@@ -92,6 +92,32 @@ public record ClusterStatus(
                 sqlRoom);
     }
 
+    /** Returns a copy of this status with additional warnings. */
+    public ClusterStatus withWarnings(List<Warning> more) {
+        List<Warning> all = new ArrayList<>(warnings);
+        all.addAll(more);
+        return new ClusterStatus(
+                apiVersion,
+                kind,
+                clusterId,
+                ha,
+                faultTolerance,
+                quorum,
+                leader,
+                term,
+                revision,
+                dbSizeBytes,
+                quotaBytes,
+                members,
+                alarms,
+                all,
+                backup,
+                degraded,
+                databases,
+                clusterVersion,
+                sqlRoom);
+    }
+
     private static boolean isLater(@Nullable String binaryVersion, Release cluster) {
         return binaryVersion != null
                 && Release.of(binaryVersion)

@@ -121,6 +121,11 @@ public final class AdminRoutes {
                     .add("POST", "/v1/tokens", Access.OPERATE, joins::createToken)
                     .add("DELETE", "/v1/tokens/{id}", Access.OPERATE, joins::revokeToken)
                     .add("GET", "/v1/certs", Access.READ, request -> certificates.status())
+                    .add(
+                            "POST",
+                            IssueRoute.PATH,
+                            Access.OPERATE,
+                            new IssueRoute(node, secured.certificates().directory())::handle)
                     .add("POST", "/v1/certs/renew", Access.OPERATE, request -> certificates.renew())
                     .add("POST", "/v1/certs/rotation", Access.OPERATE, certificates::rotate)
                     .add("DELETE", "/v1/certs/rotation", Access.OPERATE, request -> certificates.undoRotation())
@@ -128,6 +133,7 @@ public final class AdminRoutes {
         } else {
             routes.add("GET", "/v1/tokens", Access.OPERATE, request -> notSecured())
                     .add("POST", "/v1/tokens", Access.OPERATE, request -> notSecured())
+                    .add("POST", IssueRoute.PATH, Access.OPERATE, request -> notSecured())
                     .add("GET", "/v1/certs", Access.OPERATE, request -> notSecured());
         }
         for (String probe : List.of("/health", "/livez", "/readyz", "/version", "/livez/{check}", "/readyz/{check}")) {

@@ -8,6 +8,7 @@ import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.CaRotation;
+import io.quorlite.agent.pki.ExternalCertificates;
 import io.quorlite.agent.pki.IssuedCertificate;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.Revocations;
@@ -42,6 +43,9 @@ public final class CertificateOperations {
     private static final Duration KEEP_OLD = Duration.ofHours(1);
 
     private static final Duration LOST_RESPONSE_WAIT = Duration.ofSeconds(5);
+
+    /** The length to which {@code certs status} shortens a serial number. */
+    public static final int SERIAL_DIGITS_MIN = 12;
 
     private static final String REVOKED = "pki/revoked/";
     private static final String BY_OPERATOR = "revoked by an operator";
@@ -113,10 +117,18 @@ public final class CertificateOperations {
      *
      * @param keptOn the node that owns the certificate or, for a client or admin certificate, the node whose data
      *     directory stores it; null if unknown
-     * @param state {@code valid} or {@code revoked}
+     * @param state {@code valid} or {@code revoked}; for a certificate from {@code certs issue} also {@code expiring},
+     *     {@code rotating}, {@code untrusted}, {@code expired} or {@code replaced}
+     * @param location the host and directory that {@code certs issue} wrote the certificate to; null for the others
      */
     public record CertificateStatus(
-            String name, String role, @Nullable String keptOn, String serial, String notAfter, String state) {}
+            String name,
+            String role,
+            @Nullable String keptOn,
+            String serial,
+            String notAfter,
+            String state,
+            @Nullable String location) {}
 
     CertificatesStatus status() {
         CaRecords records = new CaRecords(node.records());
@@ -126,9 +138,16 @@ public final class CertificateOperations {
                         ca.getSubjectX500Principal().getName(),
                         ca.getNotAfter().toInstant().toString()))
                 .toList();
+        Instant now = Instant.now();
         return new CertificatesStatus(
                 authorities,
-                records.valid(Instant.now()).stream().map(this::toStatus).toList(),
+                Stream.concat(
+                                records.valid(now).stream()
+                                        .filter(issued -> issued.external() == null)
+                                        .map(this::toStatus),
+                                new ExternalCertificates(node.records())
+                                        .all(now).stream().map(CertificateOperations::toStatus))
+                        .toList(),
                 rotationStatus());
     }
 
@@ -179,7 +198,20 @@ public final class CertificateOperations {
                 nodeName(issued.memberId() != null ? issued.memberId() : issued.keptBy()),
                 issued.serial(),
                 Instant.ofEpochSecond(issued.notAfterSeconds()).toString(),
-                revoked ? "revoked" : "valid");
+                revoked ? "revoked" : "valid",
+                null);
+    }
+
+    private static CertificateStatus toStatus(ExternalCertificates.Standing one) {
+        IssuedCertificate issued = one.certificate();
+        return new CertificateStatus(
+                issued.name(),
+                issued.role(),
+                null,
+                issued.serial(),
+                one.notAfter().toString(),
+                one.state().label(),
+                one.external().location());
     }
 
     private @Nullable String nodeName(@Nullable String id) {
@@ -197,7 +229,7 @@ public final class CertificateOperations {
 
     /**
      * Revokes the certificates of the current or former member with the given name or ID, or of the client or admin
-     * with that name.
+     * with that name, or the one certificate with that serial number.
      */
     Object revoke(AdminRequest request) throws Exception {
         String name = request.parameter("name");
@@ -266,11 +298,36 @@ public final class CertificateOperations {
                         .anyMatch(issued ->
                                 issued.memberId() == null && issued.name().equals(name));
         if (former.isEmpty() && !holds) {
-            throw unknownHolder(name);
+            return revokeSerial(name);
         }
         commitAll(() -> former.isEmpty() ? List.of() : revocations.pendingRevocations(former, BY_OPERATOR));
         commitAll(() -> revocations.ofHolder(name, BY_OPERATOR));
         return Map.of("revoked", name);
+    }
+
+    /** Revokes the one certificate whose serial number starts with {@code prefix}. */
+    private Object revokeSerial(String prefix) throws Exception {
+        List<IssuedCertificate> matches = new CaRecords(node.records())
+                .issued().stream()
+                        .filter(issued -> prefix.length() >= SERIAL_DIGITS_MIN
+                                && issued.serial().startsWith(prefix.toLowerCase(Locale.ROOT)))
+                        .toList();
+        if (matches.isEmpty()) {
+            throw unknownHolder(prefix);
+        }
+        if (matches.size() > 1) {
+            throw new AgentException(
+                    ExitCode.USAGE, "Several serial numbers start with " + prefix + "; give the whole number.");
+        }
+        IssuedCertificate certificate = matches.get(0);
+        if (certificate.memberId() != null) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "The certificate " + prefix + " belongs to the node " + certificate.name()
+                            + ", which can only be revoked as a whole, by its name.");
+        }
+        commitAll(() -> revocations.ofCertificate(certificate, BY_OPERATOR));
+        return Map.of("revoked", certificate.name(), "serial", certificate.serial());
     }
 
     private AgentException unknownHolder(String name) {

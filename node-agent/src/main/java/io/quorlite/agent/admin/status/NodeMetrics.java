@@ -31,6 +31,7 @@ public final class NodeMetrics {
                 .add(1, "version", node.version());
         raftRole(text, node);
         certificates(text, node);
+        ExternalCertificateReport.metrics(text, node.records(), Instant.now());
         disk(text, node);
         IndexMemory index = node.store().indexMemory();
         text.gauge("quorlite_key_index_bytes", "Estimated heap used by the key index and leases, in bytes.")

@@ -193,6 +193,7 @@ public final class StatusSource implements AutoCloseable {
         Instant now = Instant.now();
         ClusterVersion version = node.store().version();
         return ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now)
+                .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.cluster;
 
+import io.quorlite.agent.admin.routes.CertificateOperations;
 import io.quorlite.agent.admin.routes.CertificateOperations.CertificateStatus;
 import io.quorlite.agent.admin.routes.CertificateOperations.CertificatesStatus;
 import io.quorlite.agent.admin.routes.CertificateOperations.RotationStatus;
@@ -19,27 +20,34 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code certs}: shows and manages the cluster's certificates. Renewal is automatic, so these commands are for
- * inspection and emergencies.
+ * {@code certs}: shows and manages the cluster's certificates. Nodes renew the certificates in their own
+ * directories automatically.
  */
 @Command(
         name = "certs",
-        description = "Shows, renews and revokes certificates. Certificates are renewed automatically before"
-                + " they expire.",
+        description = "Shows, issues, renews and revokes certificates. Nodes automatically renew the certificates in"
+                + " their pki/ directories.",
         subcommands = {
             CertsCommand.Status.class,
+            CertsIssueCommand.class,
             CertsCommand.Renew.class,
             CertsCommand.RotateCa.class,
             CertsCommand.Revoke.class
         })
 public final class CertsCommand extends GroupCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** The states in which a certificate from {@code certs issue} needs a renewal. */
+    private static final Set<String> DUE = Set.of("expiring", "rotating", "untrusted", "expired");
 
     @Command(name = "status", description = "Shows the CAs and all unexpired certificates.")
     static final class Status extends AgentCommand {
@@ -60,8 +68,13 @@ public final class CertsCommand extends GroupCommand {
                 table.row(
                         one.name(),
                         one.role(),
-                        one.keptOn() == null ? "?" : one.keptOn(),
-                        one.serial().substring(0, Math.min(12, one.serial().length())),
+                        one.location() != null ? one.location() : one.keptOn() == null ? "?" : one.keptOn(),
+                        one.serial()
+                                .substring(
+                                        0,
+                                        Math.min(
+                                                CertificateOperations.SERIAL_DIGITS_MIN,
+                                                one.serial().length())),
                         left(one.notAfter(), now),
                         one.state());
             }
@@ -70,11 +83,16 @@ public final class CertsCommand extends GroupCommand {
             if (rotation != null) {
                 out().println(SuggestedCommands.withNodeOptions(rotationText(rotation), global, false));
             }
+            List<String> due = issued(status, DUE);
+            if (!due.isEmpty()) {
+                out().println(renewalText(due));
+            }
             return ExitCode.OK;
         }
 
         private static String left(String end, Instant now) {
-            return DurationText.format(Duration.between(now, Instant.parse(end)));
+            Duration left = Duration.between(now, Instant.parse(end));
+            return left.isNegative() ? "-" : DurationText.format(left);
         }
     }
 
@@ -90,6 +108,19 @@ public final class CertsCommand extends GroupCommand {
             }
             return ExitCode.OK;
         }
+    }
+
+    /** Describes the certificates from {@code certs issue} that are in one of the states. */
+    private static List<String> issued(CertificatesStatus status, Set<String> states) {
+        return status.certificates().stream()
+                .filter(one -> one.location() != null && states.contains(one.state()))
+                .map(one -> one.name() + " in " + one.location())
+                .toList();
+    }
+
+    private static String renewalText(List<String> due) {
+        return "Nodes do not renew these certificates. Run 'certs issue --renew --dir DIR' for each:\n  "
+                + String.join("\n  ", due);
     }
 
     private static String rotationText(RotationStatus rotation) {
@@ -128,6 +159,9 @@ public final class CertsCommand extends GroupCommand {
         @Override
         public ExitCode execute() {
             long seconds = DurationText.parse("--keep-old", keepOld, "s").toSeconds();
+            if (!undo) {
+                warnOfIssuedCertificates(seconds);
+            }
             CertificatesStatus status = Json.read(
                     AdminClients.open(this)
                             .call(
@@ -140,22 +174,45 @@ public final class CertsCommand extends GroupCommand {
                 Output.machine(out(), global.output, "Certificates", status);
             } else if (status.rotation() != null) {
                 out().println(SuggestedCommands.withNodeOptions(rotationText(status.rotation()), global, false));
+                List<String> due = issued(status, DUE);
+                if (!due.isEmpty()) {
+                    out().println(renewalText(due));
+                }
                 out().println(SuggestedCommands.withNodeOptions(
                         "Check the progress: node-agent certs status", global, false));
             }
             return ExitCode.OK;
         }
+
+        private void warnOfIssuedCertificates(long keepOldSeconds) {
+            CertificatesStatus before =
+                    AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
+            List<String> affected = issued(before, Set.of("valid", "expiring"));
+            if (before.rotation() == null && !affected.isEmpty()) {
+                Confirmation.warn(
+                        this,
+                        "these certificates stop working "
+                                + (keepOldSeconds == 0
+                                        ? "at once, until"
+                                        : "in " + DurationText.format(Duration.ofSeconds(keepOldSeconds))
+                                                + " (--keep-old), unless")
+                                + " you renew them: " + String.join(", ", affected),
+                        "Start the CA rotation?");
+            }
+        }
     }
 
     @Command(
             name = "revoke",
-            description = "Revokes the certificates of a node, client or admin. Open connections that use them are"
-                    + " closed within seconds.")
+            description =
+                    "Revokes the certificates of a node, client or admin, or one certificate. Open connections that use them are"
+                            + " closed within seconds.")
     static final class Revoke extends AgentCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "NAME",
-                description = "The name or ID of a node, or the name of a client or admin.")
+                description =
+                        "The name or ID of a node, the name of a client or admin, or the serial number of one certificate as 'certs status' shows it.")
         String name = "";
 
         @Option(names = "--force", description = "Proceed even if the cluster may lose quorum.")
@@ -166,12 +223,18 @@ public final class CertsCommand extends GroupCommand {
          *
          * @param revoked the name whose certificates were revoked
          * @param member whether the certificates belong to a current cluster member
+         * @param serial the serial number if only one certificate was revoked, otherwise null
          */
-        record Revoked(String revoked, boolean member) {}
+        record Revoked(
+                String revoked, boolean member, @Nullable String serial) {}
 
         @Override
         public ExitCode execute() {
-            Confirmation.ask(this, "Revoke all certificates of " + name + "?");
+            Confirmation.ask(
+                    this,
+                    name.matches("\\p{XDigit}{12,}") && name.length() != 16 // 16 digits are a node's ID
+                            ? "Revoke the certificate " + name + "?"
+                            : "Revoke all certificates of " + name + "?");
             String reply = AdminClients.open(this)
                     .call(
                             "POST",
@@ -182,9 +245,10 @@ public final class CertsCommand extends GroupCommand {
             if (global.output.isMachine()) {
                 Output.reply(out(), global.output, "CertificateRevocation", reply);
             } else if (global.output != OutputForm.QUIET) {
-                out().println("revoked the certificates of " + name
-                        + "; its connections will be closed within seconds");
-                if (Json.read(reply, Revoked.class).member()) {
+                Revoked revoked = Json.read(reply, Revoked.class);
+                out().println("revoked the " + (revoked.serial() == null ? "certificates" : "certificate " + name)
+                        + " of " + revoked.revoked() + "; its connections will be closed within seconds");
+                if (revoked.member()) {
                     out().println("The node is still a cluster member. To remove it: node-agent remove-node " + name
                             + global.dataDirOption());
                 }
