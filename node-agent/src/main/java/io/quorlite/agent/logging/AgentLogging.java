@@ -154,5 +154,8 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
         // SOFAJRaft logs an error for every RPC to an unreachable member. Quorlite's own log reports the outage once.
         context.getLogger("io.quorlite.sofajraft").setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : level);
         context.getLogger("io.grpc").setLevel(level.equals(Level.INFO) ? Level.WARN : level);
+        // The S3 client logs request headers and lines of the credentials file. Its failures are reported by Quorlite.
+        context.getLogger("software.amazon").setLevel(Level.OFF);
+        context.getLogger("org.apache.hc").setLevel(Level.OFF);
     }
 }
