@@ -5,6 +5,7 @@ import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.BackupFile.Verified;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
+import io.quorlite.internal.etcdformat.bolt.BoltFile;
 import io.quorlite.internal.kvstore.file.AppendedDatabases;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.index.IndexSize;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +108,17 @@ public final class BackupFiles {
     /** Returns whether the file starts like a backup: plain, compressed or encrypted. */
     public static boolean looksLikeBackup(Path file) throws IOException {
         return isDatabase(file) || BackupHeader.isPresent(file);
+    }
+
+    /**
+     * Returns whether a file starts like a backup of any format, an etcd snapshot or etcd's database.
+     *
+     * @param head at least the first 128 bytes of the file, or the whole file if it is shorter
+     */
+    public static boolean startsLikeBackupOrSnapshot(byte[] head) {
+        return BackupHeader.isStartOf(head)
+                || StoreFile.isStoreFile(Arrays.copyOf(head, StoreFile.HEAD_LENGTH))
+                || BoltFile.isBoltFile(Arrays.copyOf(head, BoltFile.HEAD_LENGTH));
     }
 
     /**

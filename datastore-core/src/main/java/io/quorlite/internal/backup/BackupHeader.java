@@ -54,9 +54,12 @@ public record BackupHeader(Backup backup, long plainBytes, boolean encrypted, bo
     /** Returns whether the file starts with a header, possibly a corrupt one. */
     public static boolean isPresent(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] head = in.readNBytes(HEAD_BYTES);
-            return PackedHeader.isStartOf(head) || EncryptionHeader.isStartOf(head);
+            return isStartOf(in.readNBytes(HEAD_BYTES));
         }
+    }
+
+    static boolean isStartOf(byte[] head) {
+        return PackedHeader.isStartOf(head) || EncryptionHeader.isStartOf(head);
     }
 
     private static void requireSize(long actual, long expected) throws DamagedBackupException {

@@ -19,6 +19,11 @@ public final class EtcdHash {
 
     private EtcdHash() {}
 
+    /** Returns whether a bbolt file of this size ends without a hash. */
+    public static boolean isAbsent(long fileBytes) {
+        return fileBytes % UNIT == 0;
+    }
+
     /** Appends the hash to a database file and syncs the file. */
     public static void append(Path file, Throttle throttle) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

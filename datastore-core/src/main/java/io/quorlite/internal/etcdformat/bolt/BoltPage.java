@@ -110,6 +110,17 @@ final class BoltPage {
         return beginning.getLong(at(element) + 8);
     }
 
+    /** Returns the key of a branch element: the lower bound of the keys in its child page. */
+    byte[] childKey(int element) throws IOException {
+        int at = at(element);
+        return bytes(at + number(at), number(at + 4));
+    }
+
+    /** Returns the size of the page in bytes, including its overflow pages. */
+    long length() {
+        return length;
+    }
+
     private static int at(int element) {
         return HEADER_LENGTH + element * ELEMENT_LENGTH;
     }

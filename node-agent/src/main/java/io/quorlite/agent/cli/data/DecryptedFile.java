@@ -1,84 +1,218 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.format.PackedBackup;
+import io.quorlite.agent.backup.format.SnapshotArchive;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.backup.EncryptedBackup;
+import io.quorlite.internal.backup.BackupHeader;
+import io.quorlite.internal.backup.BareEtcdDatabase;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
+import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
+import io.quorlite.internal.support.FileTrees;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A readable backup: the file itself or, if it is encrypted, a decrypted copy in a private temporary directory. The
- * copy is deleted on close and if the command is interrupted.
+ * A plain backup or etcd snapshot: the user's file itself or, if that is encrypted, compressed or a bare etcd database,
+ * a converted copy in a private temporary directory. The copy is deleted on close and if the command is interrupted.
+ * Not thread-safe.
  */
 final class DecryptedFile implements AutoCloseable {
-    private final Path file;
-    // the temporary directory of the decrypted copy; null if the backup is not encrypted
-    private final @Nullable Path temporaryDirectory;
+    /** The limit for archives inside archives, such as a zipped snapshot that a transfer compressed again. */
+    private static final int ARCHIVE_LAYERS_MAX = 3;
 
-    private DecryptedFile(Path file, @Nullable Path temporaryDirectory) {
+    private Path file;
+    private byte @Nullable [] clusterCa;
+    private boolean bareEtcdDatabase;
+
+    // both null while the user's own file is used, and after close
+    private @Nullable Path temporaryDirectory;
+    private @Nullable Thread deletionAtExit;
+
+    private DecryptedFile(Path file) {
         this.file = file;
-        this.temporaryDirectory = temporaryDirectory;
+    }
+
+    /** Opens a backup or etcd snapshot in any format, but not a bare etcd database. */
+    static DecryptedFile of(Path file, @Nullable Path passphraseFile) throws IOException {
+        return of(file, passphraseFile, false);
+    }
+
+    /** Opens a file, and names its path in errors. */
+    static DecryptedFile of(Path file, @Nullable Path passphraseFile, boolean bareEtcdDatabase) throws IOException {
+        return of(file, passphraseFile, bareEtcdDatabase, file.toString());
     }
 
     /**
-     * Opens a backup, decrypting it if necessary.
+     * Opens a backup or etcd snapshot, recognizing its format by content.
      *
      * @param passphraseFile the file with the passphrase, or null if none was given
+     * @param bareEtcdDatabase whether to accept a copy of etcd's {@code member/snap/db}, which has no checksum
+     * @param source the backup as the user named it, for errors; differs from {@code file} after a download
      */
-    static DecryptedFile of(Path file, @Nullable Path passphraseFile) throws IOException {
+    static DecryptedFile of(Path file, @Nullable Path passphraseFile, boolean bareEtcdDatabase, String source)
+            throws IOException {
         BackupCommand.requireFile(file);
-        if (!EncryptedBackup.isEncryptedBackup(file)) {
-            return new DecryptedFile(file, null);
-        }
-        if (passphraseFile == null) {
-            throw new AgentException(
-                    ExitCode.USAGE, "ENCRYPTED", file + " is encrypted.", "Add --passphrase-file FILE.");
-        }
-        Passphrase passphrase = BackupCommand.passphrase(passphraseFile);
-        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        Path directory = Files.isWritable(parent)
-                ? Files.createTempDirectory(parent, "decrypted-")
-                : Files.createTempDirectory("decrypted-"); // backups are often on read-only media
-        directory.toFile().deleteOnExit();
-        DecryptedFile decrypted =
-                new DecryptedFile(directory.resolve(Objects.requireNonNull(file.getFileName())), directory);
-        // deleteOnExit runs in reverse order, so the file is deleted before its directory
-        decrypted.file.toFile().deleteOnExit();
+        DecryptedFile opened = new DecryptedFile(file);
         boolean succeeded = false;
         try {
-            EncryptedBackup.decrypt(file, decrypted.file, passphrase);
+            opened.extractArchives();
+            opened.unpack(passphraseFile, source);
+            opened.convertBareDatabase(bareEtcdDatabase, source);
             succeeded = true;
-            return decrypted;
+            return opened;
         } catch (WrongPassphraseException e) {
             throw new AgentException(
                     ExitCode.TOKEN,
                     "WRONG_PASSPHRASE",
-                    "Cannot decrypt " + file + ": the passphrase in " + passphraseFile + " is wrong.",
+                    "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
                     "");
         } catch (DamagedBackupException e) {
-            throw BackupCommand.corrupt(file, e);
+            throw KeySources.corrupt(source, e);
+        } catch (InsufficientSpaceException e) {
+            throw new AgentException(
+                    ExitCode.NO_SPACE,
+                    "NO_SPACE",
+                    "Cannot unpack " + source + " in " + temporaryParent(file) + ": " + e.getMessage() + ".",
+                    "Free disk space there, or move the file to a writable directory on a larger disk.");
         } finally {
             if (!succeeded) {
-                decrypted.close();
+                opened.close();
             }
         }
+    }
+
+    /**
+     * Takes ownership of a temporary directory with a plain backup. Closing the result deletes the directory's tree.
+     *
+     * @param clusterCa the exported CA that belongs to the backup, or null
+     */
+    static DecryptedFile temporary(Path directory, Path file, byte @Nullable [] clusterCa) {
+        DecryptedFile rebuilt = new DecryptedFile(file);
+        rebuilt.clusterCa = clusterCa;
+        rebuilt.own(directory);
+        return rebuilt;
+    }
+
+    private void extractArchives() throws IOException {
+        int layers = 0;
+        for (SnapshotArchive archive; (archive = SnapshotArchive.of(file)) != null; ) {
+            if (++layers > ARCHIVE_LAYERS_MAX) {
+                throw new DamagedBackupException("it has more than " + ARCHIVE_LAYERS_MAX
+                        + " archives inside each other; extract the snapshot first");
+            }
+            Path extracted = temporaryFile("extracted-" + layers);
+            archive.extract(file, extracted);
+            continueWith(extracted);
+        }
+    }
+
+    private void unpack(@Nullable Path passphraseFile, String source) throws IOException {
+        BackupHeader header = PackedBackup.readHeader(file);
+        if (header == null) {
+            return;
+        }
+        Passphrase passphrase = null;
+        if (header.encrypted()) {
+            if (passphraseFile == null) {
+                throw new AgentException(
+                        ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
+            }
+            passphrase = BackupCommand.passphrase(passphraseFile);
+        }
+        Path plain = temporaryFile("backup.db");
+        clusterCa = PackedBackup.unpack(file, plain, passphrase);
+        continueWith(plain);
+    }
+
+    private void convertBareDatabase(boolean allowed, String source) throws IOException {
+        if (!BareEtcdDatabase.isBare(file)) {
+            return;
+        }
+        if (!allowed) {
+            throw new AgentException(
+                    ExitCode.CORRUPTION,
+                    "DAMAGED_BACKUP",
+                    source + " cannot be used: the etcd snapshot has no SHA-256 trailer. It is truncated, or was"
+                            + " copied from etcd's data directory and may lack the newest writes.",
+                    "Create a complete snapshot with 'etcdctl snapshot save'. If a copy of member/snap/db is all that"
+                            + " is left, add --bare-etcd-db.");
+        }
+        Path snapshot = temporaryFile("snapshot.db");
+        BareEtcdDatabase.toSnapshot(file, snapshot);
+        continueWith(snapshot);
+        bareEtcdDatabase = true;
+    }
+
+    private Path temporaryFile(String name) throws IOException {
+        Path directory = temporaryDirectory;
+        if (directory == null) {
+            directory = Files.createTempDirectory(temporaryParent(file), "decrypted-");
+            own(directory);
+        }
+        return directory.resolve(name);
+    }
+
+    private static Path temporaryParent(Path file) {
+        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        // backups are often on read-only media
+        return Files.isWritable(parent) ? parent : Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
+    /** Switches to the result of a conversion, and deletes the conversion's input unless that is the user's file. */
+    private void continueWith(Path converted) throws IOException {
+        if (temporaryDirectory != null && file.startsWith(temporaryDirectory)) {
+            Files.delete(file);
+        }
+        file = converted;
+    }
+
+    private void own(Path directory) {
+        temporaryDirectory = directory;
+        deletionAtExit = new Thread(
+                () -> {
+                    try {
+                        FileTrees.delete(directory);
+                    } catch (IOException | UncheckedIOException e) {
+                        // The process is exiting, and can only leave the owner-only directory behind.
+                    }
+                },
+                "delete-decrypted");
+        Runtime.getRuntime().addShutdownHook(deletionAtExit);
     }
 
     Path file() {
         return file;
     }
 
+    /** Returns the cluster's exported CA, or null if the backup does not include it. */
+    byte @Nullable [] clusterCa() {
+        return clusterCa;
+    }
+
+    /** Returns whether the file was converted from a copy of etcd's {@code member/snap/db}. */
+    boolean isBareEtcdDatabase() {
+        return bareEtcdDatabase;
+    }
+
     @Override
     public void close() throws IOException {
-        if (temporaryDirectory != null) {
-            Files.deleteIfExists(file);
-            Files.deleteIfExists(temporaryDirectory);
+        if (temporaryDirectory == null) {
+            return;
         }
+        FileTrees.delete(temporaryDirectory);
+        temporaryDirectory = null;
+        try {
+            Runtime.getRuntime().removeShutdownHook(Objects.requireNonNull(deletionAtExit));
+        } catch (IllegalStateException exiting) {
+            // The hook is already running.
+        }
+        deletionAtExit = null;
     }
 }

@@ -27,13 +27,22 @@ record VerifiedFile(
      * @throws AgentException if the file is corrupt, or is neither a backup nor an etcd snapshot
      */
     static VerifiedFile of(Path file) throws IOException {
+        return of(file, file.toString());
+    }
+
+    /**
+     * Verifies a file that may be a temporary copy.
+     *
+     * @param source the backup as the user named it, for errors
+     */
+    static VerifiedFile of(Path file, String source) throws IOException {
         BackupCommand.requireFile(file);
         try {
             return EtcdSnapshot.isEtcdSnapshot(file)
                     ? of(file, EtcdSnapshot.verify(file))
                     : of(file, BackupFiles.verify(file));
         } catch (DamagedBackupException e) {
-            throw BackupCommand.corrupt(file, e);
+            throw KeySources.corrupt(source, e);
         }
     }
 
