@@ -59,8 +59,8 @@ final class ClientPorts {
             config.listen(address.host(), address.port());
         }
         if (security != null) {
-            config.security(new EtcdServerConfig.Security(
-                    security.certificates().tls(), security.certificates().etcdCheck()));
+            config.security(
+                    new EtcdServerConfig.Security(security.certificates().tls(), security.etcdCheck()));
             config.listen(localSocket(folder));
         }
         // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.

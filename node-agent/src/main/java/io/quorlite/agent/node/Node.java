@@ -158,10 +158,9 @@ final class Node implements AutoCloseable {
         BackupRoute backups = new BackupRoute(
                 store, () -> activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name()));
         Routes routes = AdminRoutes.create(local, status, running, server, secured)
-                .add("POST", BackupRoute.PATH, Access.OPERATE, backups::create)
-                .add("POST", BackupRoute.ETCD_PATH, Access.OPERATE, backups::createForEtcd)
                 .add("GET", BackupScheduleRoute.PATH, Access.READ, schedule::show)
                 .add("POST", BackupScheduleRoute.PATH, Access.OPERATE, schedule::change);
+        backups.addTo(routes, () -> Security.exportCa(security, store));
         RestoreRoute.add(
                 routes,
                 store,

@@ -6,6 +6,7 @@ import io.quorlite.agent.admin.server.AdminServer;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.join.Admissions;
 import io.quorlite.agent.join.ClusterState;
 import io.quorlite.agent.join.JoinReconciler;
@@ -13,19 +14,24 @@ import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.pki.CaRotation;
 import io.quorlite.agent.pki.CertificateRole;
 import io.quorlite.agent.pki.ClusterCa;
+import io.quorlite.agent.pki.ExportedCa;
+import io.quorlite.agent.pki.InheritedClients;
 import io.quorlite.agent.pki.KeyEncryptionKeys;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.NodeSecurity;
 import io.quorlite.agent.pki.PkiDirectory;
 import io.quorlite.agent.pki.RenewalSettings;
+import io.quorlite.agent.pki.RestoredCa;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.tls.CertificateCheck;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +49,7 @@ final class Security implements AutoCloseable {
     private final DataFolder folder;
     private final NodeSecurity certificates;
     private volatile @Nullable CaRecords caRecords; // null until the datastore is open
+    private volatile @Nullable InheritedClients inherited; // null until the datastore is open
 
     private Security(NodeSettings settings, DataFolder folder, NodeSecurity certificates) {
         this.settings = settings;
@@ -134,6 +141,8 @@ final class Security implements AutoCloseable {
      * CAs and revocations in the replicated cluster metadata.
      */
     void begin(Datastore store) throws IOException {
+        RestoredCa.commit(
+                certificates.directory(), store.system(), store.status().clusterId());
         ClusterCa given = providedCa();
         if (!certificates.directory().hasNode() || given != null && !NodeSecurity.isSignedBy(given, store.system())) {
             DatastoreStatus status = store.status();
@@ -150,6 +159,45 @@ final class Security implements AutoCloseable {
         certificates.attach(store.system(), renewal());
         store.membership().clearWithMember(new NodeCleanup(store.system(), InstantSource.system()));
         caRecords = new CaRecords(store.system());
+        inherited = new InheritedClients(store.system(), InstantSource.system());
+    }
+
+    /** Returns the etcd port's certificate check. Call it after {@link #begin}. */
+    CertificateCheck etcdCheck() {
+        return Objects.requireNonNull(inherited).etcd(certificates.etcdCheck());
+    }
+
+    private CertificateCheck adminCheck() {
+        return Objects.requireNonNull(inherited).admin(certificates.adminCheck());
+    }
+
+    /**
+     * Exports the cluster's CA for an encrypted backup; see {@link ExportedCa#export}.
+     *
+     * @param security null if the node has no TLS, or gets its certificates from files
+     * @throws AgentException if the cluster has no CA of its own, or this node cannot decrypt the CA's private key
+     */
+    static byte[] exportCa(@Nullable Security security, Datastore store) throws IOException {
+        if (security == null) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NO_CLUSTER_CA",
+                    "Cannot include the CA in a backup: this node runs without TLS or with certificates from files, so"
+                            + " the cluster has no CA of its own.",
+                    "Create the backup without the CA, and back up any certificate files separately.");
+        }
+        try {
+            return ExportedCa.export(
+                    store.system(),
+                    security.certificates.directory(),
+                    store.status().clusterId());
+        } catch (CertificateException e) {
+            throw new AgentException(
+                    ExitCode.CONFLICT,
+                    "CA_UNAVAILABLE",
+                    "Cannot include the CA in a backup: " + e.getMessage() + ".",
+                    "If a CA rotation has just started, retry in a few seconds. Otherwise use another node.");
+        }
     }
 
     private @Nullable ClusterCa providedCa() throws IOException {
@@ -211,7 +259,7 @@ final class Security implements AutoCloseable {
 
     /** Identifies the admin API caller that presented this certificate. */
     AdminCaller caller(X509Certificate certificate, String address) {
-        String refusal = certificates.adminCheck().refusal(certificate, 0);
+        String refusal = adminCheck().refusal(certificate, 0);
         LeafIdentity identity = LeafIdentity.of(certificate).orElse(null);
         if (refusal != null || identity == null) {
             String problem = refusal == null ? "the certificate does not belong to this cluster" : refusal;

@@ -1,7 +1,9 @@
 package io.quorlite.agent.admin.routes;
 
+import io.quorlite.agent.admin.server.AdminCaller.Access;
 import io.quorlite.agent.admin.server.AdminReply;
 import io.quorlite.agent.admin.server.AdminRequest;
+import io.quorlite.agent.admin.server.Routes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.Datastore;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +41,21 @@ public final class BackupRoute {
     public BackupRoute(Datastore store, Runnable onCreated) {
         this.store = store;
         this.onCreated = onCreated;
+    }
+
+    /**
+     * Adds the routes that create backups.
+     *
+     * @param clusterCa exports the cluster's CA, or throws an {@link AgentException} if the node has none
+     */
+    public void addTo(Routes routes, Callable<byte[]> clusterCa) {
+        routes.add("POST", PATH, Access.OPERATE, this::create)
+                .add("POST", ETCD_PATH, Access.OPERATE, this::createForEtcd)
+                .add(
+                        "POST",
+                        ClusterCaRoute.PATH,
+                        Access.OPERATE,
+                        new ClusterCaRoute(store.system(), clusterCa)::export);
     }
 
     /** Returns the request path for a backup that excludes the given SQL databases. */

@@ -108,6 +108,11 @@ public final class RestoreCommand extends AgentCommand {
                     + " from the current time).")
     @Nullable Long bumpRevision;
 
+    @Option(
+            names = "--new-ca",
+            description = "Create a new CA for a stopped node's new cluster, even if the backup includes the old one.")
+    boolean newCa;
+
     @Mixin
     final BackupSource backupSource = new BackupSource();
 
@@ -127,10 +132,24 @@ public final class RestoreCommand extends AgentCommand {
             throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
         }
         partial.validate(this);
+        if (newCa && partial.isSelected()) {
+            throw newCaOfRunningCluster();
+        }
         try (DecryptedFile opened = backupSource.open(this, source)) {
             decrypted = opened;
+            if (opened.isBareEtcdDatabase()) {
+                new ProgressLines(this)
+                        .say(source + " is a bare etcd database. Its structure is intact, but it has no checksum and"
+                                + " may lack the newest writes.");
+            }
             return partial.isSelected() ? partial.run(this, source, opened.file(), dryRun) : restore();
         }
+    }
+
+    private static AgentException newCaOfRunningCluster() {
+        return new AgentException(
+                ExitCode.USAGE,
+                "--new-ca: a restore does not change the CA of a running cluster; omit the option, or stop the node");
     }
 
     private long bump() {
@@ -153,7 +172,7 @@ public final class RestoreCommand extends AgentCommand {
             // finish an interrupted restore first, because the code below reads the node's configuration
             RestoredFolder.finishReplacing(folder);
         }
-        VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file()) : null;
+        VerifiedFile verified = dryRun ? VerifiedFile.of(decrypted.file(), source) : null;
         BackupFacts facts;
         StoreContents contents;
         try {
@@ -166,6 +185,7 @@ public final class RestoreCommand extends AgentCommand {
         }
         NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
+        CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
         long oldRevision = oldRevision(folder);
         List<Member> others = others(folder);
         long revision = firstRevision(facts, oldRevision);
@@ -176,7 +196,7 @@ public final class RestoreCommand extends AgentCommand {
         ProgressLines progress = new ProgressLines(this);
         KeyPreview keys = KeyPreview.ofStopped(this, folder, decrypted.file(), dryRun);
         if (verified != null) {
-            printDryRun(progress, revision, verified, restored, others, changes, keys);
+            printDryRun(progress, revision, verified, restored, others, changes, keys, ca);
             return ExitCode.OK;
         }
         keys.print(progress);
@@ -184,19 +204,22 @@ public final class RestoreCommand extends AgentCommand {
         if (restored.replacesData()) {
             Confirmation.ask(this, "Move the data in " + folder.root() + " aside and restore " + source + "?");
         }
-        Path aside = make(progress, restored, oldRevision);
+        Path aside = make(progress, restored, oldRevision, ca);
         if (aside != null) {
             progress.done("old data", "moved to " + aside);
         }
         NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));
         progress.done("node " + status.name() + " started", "revision " + status.revision());
-        report(progress, folder, status, others, aside);
+        report(progress, folder, status, others, aside, ca);
         return ExitCode.OK;
     }
 
     private ExitCode restoreRunning(DataFolder folder) throws IOException, InterruptedException {
         // throws if options such as --name were given: a restore cannot change a node's settings
         var unused = given(folder);
+        if (newCa) {
+            throw newCaOfRunningCluster();
+        }
         return new ClusterRestore(this, source, decrypted.file())
                 .run(
                         dryRun,
@@ -292,11 +315,13 @@ public final class RestoreCommand extends AgentCommand {
         }
     }
 
-    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long oldRevision) throws IOException {
+    private @Nullable Path make(ProgressLines progress, RestoredFolder restored, long oldRevision, CaChoice ca)
+            throws IOException {
         AtomicReference<Backup> backup = new AtomicReference<>();
         try {
             Path aside = restored.make(settings -> {
                 backup.set(Datastore.restore(decrypted.file(), settings.firstMember(), oldRevision, bump()));
+                ca.stage(new DataFolder(settings.dataDirectory()));
                 // delete the decrypted backup now: it may be inside the directory that is about to be moved aside
                 decrypted.close();
             });
@@ -314,7 +339,8 @@ public final class RestoreCommand extends AgentCommand {
             RestoredFolder restored,
             List<Member> others,
             List<String> changes,
-            KeyPreview keys) {
+            KeyPreview keys,
+            CaChoice ca) {
         NodeSettings settings = restored.settings();
 
         progress.done("backup is whole", "backup verified", backup.content());
@@ -325,6 +351,7 @@ public final class RestoreCommand extends AgentCommand {
                 + ". Older revisions would count as compacted. Writes made after the backup would be lost.");
         keys.print(progress);
         changes.forEach(progress::say);
+        ca.plan().forEach(progress::say);
         others.forEach(other -> progress.say("Then " + other.name() + " would have to join again."));
         progress.say("Nothing was changed.");
         Map<String, Object> result = new LinkedHashMap<>();
@@ -334,12 +361,18 @@ public final class RestoreCommand extends AgentCommand {
         result.put("revision", Long.toString(revision));
         result.put("movesDataAside", restored.replacesData());
         result.put("changes", changes);
+        result.put("keepsCa", ca.keepsCa());
         keys.addTo(result);
         progress.result("Restoration", result);
     }
 
     private void report(
-            ProgressLines progress, DataFolder folder, NodeStatus status, List<Member> others, @Nullable Path aside) {
+            ProgressLines progress,
+            DataFolder folder,
+            NodeStatus status,
+            List<Member> others,
+            @Nullable Path aside,
+            CaChoice ca) {
         String id = StatusTable.shortId(status.clusterId());
         progress.say("Cluster " + id + " is ready, with one node. To add each other node, run here: node-agent add-node"
                 + global.dataDirOption() + "; then: " + Suggestion.on("that node", "join --reset <token>"));
@@ -348,7 +381,7 @@ public final class RestoreCommand extends AgentCommand {
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
                     + Suggestion.on("each of them", "reset --yes"));
         }
-        progress.say("Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki());
+        ca.outcome(folder).forEach(progress::say);
         if (aside != null) {
             progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
                     + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));
@@ -359,6 +392,7 @@ public final class RestoreCommand extends AgentCommand {
         result.put("clusterId", status.clusterId());
         result.put("name", status.name());
         result.put("revision", String.valueOf(status.revision()));
+        result.put("keepsCa", ca.keepsCa());
         result.put("movedTo", aside == null ? "" : aside.toString());
         progress.result("Restoration", result);
         if (global.output == OutputForm.QUIET) {
