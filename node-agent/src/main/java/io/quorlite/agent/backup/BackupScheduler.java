@@ -6,15 +6,14 @@ import io.quorlite.agent.backup.BackupState.UnderWay;
 import io.quorlite.agent.backup.BackupTiming.AgeTracker;
 import io.quorlite.agent.backup.BackupTiming.Elapsed;
 import io.quorlite.agent.backup.BackupTiming.Priority;
+import io.quorlite.agent.backup.format.Packing;
+import io.quorlite.agent.backup.target.BackupTargets;
 import io.quorlite.agent.error.ErrorTranslator;
-import io.quorlite.backup.BackupFile;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.internal.backup.Passphrase;
-import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
@@ -22,6 +21,7 @@ import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,13 +51,6 @@ public final class BackupScheduler implements AutoCloseable {
     /** The maximum number of attempts to record a backup's result; the cluster may be without a leader for a while. */
     private static final int REPORT_ATTEMPTS_MAX = 30;
 
-    /**
-     * The maximum number of attempts to start a scheduled backup, which is rejected while a manual backup is in
-     * progress.
-     */
-    private static final int BUSY_ATTEMPTS_MAX = 20;
-
-    private static final long BUSY_RETRY_SECONDS = 30;
     private static final long CLOSE_MILLIS = 5_000;
     private static final int PROBLEM_CHARS_MAX = 500;
 
@@ -65,6 +58,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final SystemRecords records;
     private final String node;
     private final Path staging;
+    private final CaExport clusterCa;
     private final Thread thread = DaemonThreads.create("backups", this::run);
     private final long startNanos = System.nanoTime();
     private final AgeTracker success = new AgeTracker();
@@ -74,7 +68,14 @@ public final class BackupScheduler implements AutoCloseable {
     private volatile boolean closed;
     private String lastProblem = "";
 
-    private BackupScheduler(Datastore store, String node, Path staging, BackupSettings settings) {
+    /** The source of the cluster's CA, for backups that include it. */
+    @FunctionalInterface
+    public interface CaExport {
+        byte[] export() throws IOException;
+    }
+
+    private BackupScheduler(Datastore store, String node, Path staging, BackupSettings settings, CaExport clusterCa) {
+        this.clusterCa = clusterCa;
         this.store = store;
         this.records = store.system();
         this.node = node;
@@ -88,8 +89,9 @@ public final class BackupScheduler implements AutoCloseable {
      * @param node this node's name
      * @param staging a local directory for temporary files, which the node cleans at startup
      */
-    public static BackupScheduler start(Datastore store, String node, Path staging, BackupSettings settings) {
-        BackupScheduler scheduler = new BackupScheduler(store, node, staging, settings);
+    public static BackupScheduler start(
+            Datastore store, String node, Path staging, BackupSettings settings, CaExport clusterCa) {
+        BackupScheduler scheduler = new BackupScheduler(store, node, staging, settings, clusterCa);
         scheduler.thread.start();
         // a change to the replicated schedule or backup state may make the next backup due earlier
         store.system().listen(() -> LockSupport.unpark(scheduler.thread));
@@ -182,26 +184,20 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     private void takeBackup(String self, BackupSettings own, ClusterSchedule schedule) throws InterruptedException {
-        try {
-            ScheduledFiles files =
-                    new ScheduledFiles(own.directory(), store.status().clusterId());
-            Path file = files.next(Instant.now(), own.passphraseFile() != null);
-            BackupFile.Verified verified = own.passphraseFile() == null
-                    ? writeAndVerify(file)
-                    : writeEncrypted(file, Passphrase.in(own.passphraseFile()));
+        try (BackupCatalog catalog = BackupCatalog.open(own.directory(), own::s3)) {
+            if (own.createsDirectory() && Files.notExists(Path.of(own.directory()), LinkOption.NOFOLLOW_LINKS)) {
+                DurableFile.makePrivateDirectory(Path.of(own.directory()));
+            }
+            ScheduledWriter writer = new ScheduledWriter(store, staging, catalog);
+            ScheduledWriter.Written written = writer.write(packing(own));
+            String file = catalog.target().location(written.name());
             long atMillis = Instant.now().toEpochMilli();
-            Made made = new Made(
-                    self,
-                    node,
-                    file.toString(),
-                    Files.size(file),
-                    verified.backup().revision(),
-                    atMillis,
-                    schedule.everyMillis());
+            Made made =
+                    new Made(self, node, file, written.bytes(), written.revision(), atMillis, schedule.everyMillis());
             report(state -> new BackupState(made, null, null));
             LOG.info("backup created file={} revision={} bytes={}", file, made.revision(), made.bytes());
             lastProblem = "";
-            prune(files, schedule.keep(), file);
+            writer.prune(schedule.keep(), written);
         } catch (IOException | RuntimeException e) {
             if (closed) {
                 releaseClaim(self);
@@ -214,53 +210,11 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    private static void prune(ScheduledFiles files, int keep, Path newest) {
-        try {
-            files.prune(keep, newest);
-        } catch (IOException | RuntimeException e) { // the new backup succeeded even if old ones cannot be deleted
-            LOG.warn("cannot delete old backups in the directory of {}: {}", newest, ErrorTranslator.describe(e));
-        }
-    }
-
-    /**
-     * Writes an encrypted backup. The plaintext exists only in the staging directory, never in the backup directory.
-     */
-    private BackupFile.Verified writeEncrypted(Path file, Passphrase passphrase)
-            throws IOException, InterruptedException {
-        Path plain = staging.resolve("backup-to-encrypt");
-        BackupFile.Verified verified;
-        try {
-            Files.deleteIfExists(plain);
-            verified = writeAndVerify(plain);
-            EncryptedBackup.encrypt(plain, file, passphrase, Throttle.whileWriting(store::revision));
-        } finally {
-            Files.deleteIfExists(plain);
-        }
-        return verified;
-    }
-
-    private BackupFile.Verified writeAndVerify(Path file) throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                var unused = store.backup(file);
-                break;
-            } catch (DatastoreException e) {
-                if (e.kind() != DatastoreException.Kind.OVERLOADED || attempt == BUSY_ATTEMPTS_MAX) {
-                    throw e;
-                }
-                TimeUnit.SECONDS.sleep(BUSY_RETRY_SECONDS);
-            }
-        }
-        boolean intact = false;
-        try {
-            BackupFile.Verified verified = BackupFiles.verify(file, Throttle.whileWriting(store::revision));
-            intact = true;
-            return verified;
-        } finally {
-            if (!intact) {
-                Files.deleteIfExists(file);
-            }
-        }
+    private Packing packing(BackupSettings own) throws IOException {
+        return new Packing(
+                own.compress() || BackupTargets.isS3(own.directory()),
+                own.passphraseFile() == null ? null : Passphrase.in(own.passphraseFile()),
+                own.includeCa() ? clusterCa.export() : null);
     }
 
     /**

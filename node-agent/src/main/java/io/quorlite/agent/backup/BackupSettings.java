@@ -1,5 +1,7 @@
 package io.quorlite.agent.backup;
 
+import io.quorlite.agent.backup.target.BackupTargets;
+import io.quorlite.agent.backup.target.S3Settings;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,15 +20,22 @@ import org.jspecify.annotations.Nullable;
  * @param on whether this node takes scheduled backups
  * @param every the backup interval, unless a {@link ClusterSchedule} overrides it
  * @param keep the number of backups to retain, unless a {@link ClusterSchedule} overrides it
- * @param directory the directory for the backup files
+ * @param directory the absolute path or the S3 URL of the backups
+ * @param createsDirectory whether the directory is the default one, which is the only one that a node creates
  * @param passphraseFile the file with the encryption passphrase; null for no encryption
+ * @param compress whether to compress backups that are neither uploaded nor encrypted
+ * @param includeCa whether backups carry the cluster's CA; only with a passphrase
  */
 public record BackupSettings(
         boolean on,
         Duration every,
         int keep,
-        Path directory,
-        @Nullable Path passphraseFile) {
+        String directory,
+        boolean createsDirectory,
+        @Nullable Path passphraseFile,
+        boolean compress,
+        boolean includeCa,
+        S3Settings s3) {
     /**
      * The minimum interval between scheduled backups. With a shorter interval, a backup would hardly finish before the
      * next is due.
@@ -36,8 +46,19 @@ public record BackupSettings(
     public static final int KEEP_MAX = 10_000;
 
     /** The configuration keys that these settings are read from. */
-    public static final List<Key> KEYS = List.of(
-            Key.BACKUP_SCHEDULE, Key.BACKUP_EVERY, Key.BACKUP_KEEP, Key.BACKUP_DIRECTORY, Key.BACKUP_PASSPHRASE_FILE);
+    public static final List<Key> KEYS = Stream.concat(
+                    Stream.of(
+                            Key.BACKUP_SCHEDULE,
+                            Key.BACKUP_EVERY,
+                            Key.BACKUP_KEEP,
+                            Key.BACKUP_DIRECTORY,
+                            Key.BACKUP_PASSPHRASE_FILE,
+                            Key.BACKUP_COMPRESS,
+                            Key.BACKUP_INCLUDE_CA),
+                    S3Settings.KEYS.stream())
+            .toList();
+
+    private static final String DIRECTORY_DEFAULT = "backups";
 
     /**
      * Reads the settings from a configuration. Relative paths are resolved against {@code dataDirectory}.
@@ -62,12 +83,36 @@ public record BackupSettings(
         }
         Path root = dataDirectory.toAbsolutePath().normalize();
         String passphraseFile = config.text(Key.BACKUP_PASSPHRASE_FILE, () -> "");
+        boolean includeCa = isTrue(config, Key.BACKUP_INCLUDE_CA);
+        if (includeCa && passphraseFile.isEmpty()) {
+            throw config.invalid(
+                    Key.BACKUP_INCLUDE_CA,
+                    "needs backup.passphraseFile, because only an encrypted backup can carry the CA's private key");
+        }
+        String directory;
+        try {
+            directory = BackupTargets.resolve(config.text(Key.BACKUP_DIRECTORY, () -> DIRECTORY_DEFAULT), root);
+        } catch (IllegalArgumentException e) {
+            throw config.invalid(Key.BACKUP_DIRECTORY, String.valueOf(e.getMessage()));
+        }
         return new BackupSettings(
                 on,
                 every,
                 (int) keep,
-                root.resolve(config.text(Key.BACKUP_DIRECTORY, () -> "backups")),
-                passphraseFile.isEmpty() ? null : root.resolve(passphraseFile));
+                directory,
+                directory.equals(root.resolve(DIRECTORY_DEFAULT).toString()),
+                passphraseFile.isEmpty() ? null : root.resolve(passphraseFile),
+                isTrue(config, Key.BACKUP_COMPRESS),
+                includeCa,
+                S3Settings.of(config, root));
+    }
+
+    private static boolean isTrue(Configuration config, Key key) {
+        return switch (config.text(key).strip().toLowerCase(Locale.ROOT)) {
+            case "true", "on", "yes" -> true;
+            case "false", "off", "no", "" -> false;
+            default -> throw config.invalid(key, "must be true or false, not '" + config.text(key) + "'");
+        };
     }
 
     /** Reads the settings of the node in {@code folder}. The node need not be running. */

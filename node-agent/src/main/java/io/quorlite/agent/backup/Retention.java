@@ -1,7 +1,6 @@
 package io.quorlite.agent.backup;
 
 import io.quorlite.backup.Backup;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,10 +19,10 @@ public final class Retention {
     private Retention() {}
 
     /**
-     * A backup file and its metadata. A corrupt file gets no {@code Stored} instance, so retention neither counts nor
+     * The name of a backup and its metadata. A corrupt backup gets no {@code Stored} instance, so retention neither counts nor
      * deletes it.
      */
-    public record Stored(Path file, Backup backup) {}
+    public record Stored(String name, Backup backup) {}
 
     public static List<Stored> newestFirst(Collection<Stored> stored) {
         return stored.stream().sorted(NEWEST_FIRST).toList();
@@ -36,9 +35,9 @@ public final class Retention {
      * @param verified a fully verified backup; it is always retained and counts toward {@code keep}, however old it
      *     appears
      */
-    public static List<Stored> surplus(Collection<Stored> stored, int keep, Path verified) {
+    public static List<Stored> surplus(Collection<Stored> stored, int keep, String verified) {
         List<Stored> others = new ArrayList<>(newestFirst(stored));
-        others.removeIf(one -> one.file().equals(verified));
+        others.removeIf(one -> one.name().equals(verified));
         return others.subList(Math.min(others.size(), Math.max(0, keep - 1)), others.size());
     }
 }

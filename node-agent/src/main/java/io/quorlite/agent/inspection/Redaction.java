@@ -23,7 +23,8 @@ final class Redaction {
     /** A password in a URL: {@code https://name:password@host}. */
     private static final Pattern IN_ADDRESS = Pattern.compile("(://[^\\s/@:]*:)[^\\s/@]+@");
 
-    private static final String NAMES = "(?:password|passphrase|passwd|secret|credentials?|authorization)";
+    private static final String NAMES = "(?:password|passphrase|passwd|secret|credentials?|authorization"
+            + "|(?:access|secret)[_-]?key(?:[_-]?id)?|(?:session|security)[_-]?token)";
     /**
      * A named secret such as {@code password=…}, {@code "secret": "…"} or {@code Authorization: Bearer …}, also if it
      * is escaped inside a JSON string.

@@ -144,7 +144,8 @@ final class Node implements AutoCloseable {
                         store,
                         settings.name(),
                         folder.staging(),
-                        BackupSettings.of(configuration, settings.dataDirectory())));
+                        BackupSettings.of(configuration, settings.dataDirectory()),
+                        () -> Security.exportCa(security, store)));
         AutoCompaction compaction =
                 register(components, AutoCompaction.start(store, HistoryRetention.of(configuration)));
         RunningConfiguration running = new RunningConfiguration(

@@ -2,17 +2,24 @@ package io.quorlite.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.backup.format.PackedBackup;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.EncryptedBackup;
+import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,42 +33,56 @@ class BackupSchedulerTest {
     /** High enough that no backup is deleted while the test on a slow machine still inspects it. */
     private static final int KEEP = 1_000;
 
+    private static final byte[] CA = {1, 2, 3};
+
     @TempDir
     Path folder;
 
     @Test
     void reportsFailureUntilNextSuccessfulBackup() throws Exception {
         Path backups = folder.resolve("backups");
-        Path file = Files.createFile(folder.resolve("file"));
+        Path unmounted = folder.resolve("share/backups");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-                BackupScheduler keeper =
-                        BackupScheduler.start(store, "n1", folder.resolve("data/staging"), settings(backups))) {
+                BackupScheduler keeper = BackupScheduler.start(
+                        store, "n1", folder.resolve("data/staging"), settings(Map.of()), () -> CA)) {
             BackupStatus first = await(store, status -> status.lastSuccess() != null);
             assertThat(first.node()).isEqualTo("n1");
             assertThat(first.file()).startsWith(backups + "/scheduled-");
             assertThat(first.sizeBytes()).isEqualTo(Files.size(Path.of(String.valueOf(first.file()))));
 
-            keeper.settings(settings(file));
+            keeper.settings(settings(Map.of(Key.BACKUP_DIRECTORY, unmounted.toString())));
             BackupStatus failed = await(store, status -> status.failure() != null);
-            assertThat(failed.failure()).isEqualTo("on n1: " + file + " is not a directory");
+            assertThat(failed.failure())
+                    .isEqualTo("on n1: the backup directory " + unmounted + " does not exist; mount or create it");
+            assertThat(folder.resolve("share")).doesNotExist();
             assertThat(Path.of(String.valueOf(failed.file())))
                     .as("the last good one")
                     .exists();
 
             Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");
-            keeper.settings(new BackupSettings(true, BackupSettings.EVERY_MIN, KEEP, backups, passphrase));
+            keeper.settings(
+                    settings(Map.of(Key.BACKUP_PASSPHRASE_FILE, passphrase.toString(), Key.BACKUP_INCLUDE_CA, "true")));
             BackupStatus again = await(store, status -> status.failure() == null);
             assertThat(again.file()).endsWith(".db.enc");
             Path encrypted = Path.of(String.valueOf(again.file()));
-            assertThat(EncryptedBackup.isEncryptedBackup(encrypted)).isTrue();
+            assertThat(PackedBackup.isEncrypted(encrypted)).isTrue();
+            assertThat(PackedBackup.unpack(encrypted, folder.resolve("plain"), Passphrase.in(passphrase)))
+                    .isEqualTo(CA);
             assertThat(BackupFiles.read(encrypted).revision()).isEqualTo(again.revision());
             keeper.close();
-            assertThat(folder.resolve("data/staging")).isEmptyDirectory();
+            // close() does not wait for a key derivation that has just started
+            Polling.await("an empty staging directory", () -> {
+                try (Stream<Path> files = Files.list(folder.resolve("data/staging"))) {
+                    return files.findAny().isEmpty();
+                }
+            });
         }
     }
 
-    private static BackupSettings settings(Path directory) {
-        return new BackupSettings(true, BackupSettings.EVERY_MIN, KEEP, directory, null);
+    private BackupSettings settings(Map<Key, String> changed) {
+        Map<Key, String> all = new EnumMap<>(Map.of(Key.BACKUP_EVERY, "5s", Key.BACKUP_KEEP, Integer.toString(KEEP)));
+        all.putAll(changed);
+        return BackupSettings.of(Configuration.load(all, Map.of(), folder.resolve("config.yaml")), folder);
     }
 
     private static BackupStatus await(Datastore store, Predicate<BackupStatus> reached) throws InterruptedException {

@@ -29,13 +29,11 @@ class ScheduledFilesTest {
 
     private static Stored stored(String name, long revision, long second) {
         Backup backup = new Backup(1, "cluster", "n1", revision, -1, 0, "1", NOW.plusSeconds(second));
-        return new Stored(Path.of(name), backup);
+        return new Stored(name, backup);
     }
 
     private static List<String> surplus(List<Stored> stored, int keep, String whole) {
-        return Retention.surplus(stored, keep, Path.of(whole)).stream()
-                .map(one -> one.file().toString())
-                .toList();
+        return Retention.surplus(stored, keep, whole).stream().map(Stored::name).toList();
     }
 
     @Test
@@ -59,20 +57,21 @@ class ScheduledFilesTest {
 
     @Test
     void pruneLeavesManualForeignAndCorruptFilesAlone() throws Exception {
-        Path backups = folder.resolve("backups");
+        Path backups = Files.createDirectory(folder.resolve("backups"));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
-            ScheduledFiles files = new ScheduledFiles(backups, store.status().clusterId());
-            Path first = files.next(NOW, false);
+            ScheduledFiles files = files(backups, store.status().clusterId());
+            Path first = backups.resolve(files.next(NOW, ".db"));
             store.backup(first);
             Path byHand = Files.copy(first, backups.resolve("by-hand.db"));
             Path anothers = Files.copy(first, backups.resolve("scheduled-00000000-20300101-000000.db"));
-            Path damaged = Files.writeString(files.next(NOW.plusSeconds(1), false), "damaged");
-            Path cutShort = Files.createFile(BackupFiles.temporaryPath(files.next(NOW.plusSeconds(2), false)));
-            Path second = files.next(NOW.plusSeconds(3), false);
+            Path damaged = Files.writeString(backups.resolve(files.next(NOW.plusSeconds(1), ".db")), "damaged");
+            Path cutShort =
+                    Files.createFile(BackupFiles.temporaryPath(backups.resolve(files.next(NOW.plusSeconds(2), ".db"))));
+            Path second = backups.resolve(files.next(NOW.plusSeconds(3), ".db"));
             store.backup(second);
 
-            files.prune(1, second);
+            files.prune(1, String.valueOf(second.getFileName()));
 
             assertThat(cutShort).doesNotExist();
             assertThat(list(backups)).containsExactlyInAnyOrder(byHand, anothers, damaged, second);
@@ -83,7 +82,15 @@ class ScheduledFilesTest {
     void failsIfBackupDirectoryIsAFile() throws Exception {
         Path file = Files.createFile(folder.resolve("backups"));
 
-        assertThatThrownBy(() -> new ScheduledFiles(file, 1).next(NOW, false)).hasMessage(file + " is not a directory");
+        assertThatThrownBy(() -> files(file, 1).next(NOW, ".db")).hasMessage(file + " is not a directory");
+    }
+
+    private static ScheduledFiles files(Path directory, long clusterId) {
+        return new ScheduledFiles(
+                BackupCatalog.open(directory.toString(), () -> {
+                    throw new AssertionError("a directory needs no S3 settings");
+                }),
+                clusterId);
     }
 
     private static List<Path> list(Path directory) throws IOException {

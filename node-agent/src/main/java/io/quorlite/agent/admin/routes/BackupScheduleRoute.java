@@ -100,7 +100,7 @@ public final class BackupScheduleRoute {
                 schedule.keep(),
                 set.isPresent(),
                 own.on(),
-                own.directory().toString(),
+                own.directory(),
                 BackupStatus.of(records, Instant.now()));
     }
 

@@ -3,6 +3,7 @@ package io.quorlite.agent.admin.routes;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.config.Setting;
+import io.quorlite.agent.config.SettingText;
 import io.quorlite.agent.error.AgentException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -42,9 +43,11 @@ public final class RunningConfiguration {
         NEEDS_RESTART
     }
 
-    /** Returns the settings in effect. */
+    /** Returns the settings in effect, without the passwords in URLs. */
     public synchronized Map<Key, Setting> settings() {
-        return new EnumMap<>(effective);
+        Map<Key, Setting> shown = new EnumMap<>(effective);
+        shown.replaceAll(SettingText::shown);
+        return shown;
     }
 
     /**
@@ -60,7 +63,11 @@ public final class RunningConfiguration {
             Setting setting = next.get(key);
             Setting before = Optional.ofNullable(effective.get(key)).orElse(setting);
             if (!setting.text().equals(before.text())) {
-                changes.add(new Change(key.path(), setting.text(), setting.origin(), changed(key, setting, next)));
+                changes.add(new Change(
+                        key.path(),
+                        SettingText.shown(key, setting.text()),
+                        setting.origin(),
+                        changed(key, setting, next)));
             }
         }
         return changes;

@@ -43,9 +43,13 @@ public final class BackupTargets {
         if (isS3(location)) {
             return S3Target.open(S3Location.parse(location), s3, S3Limits.DEFAULT);
         }
-        Path directory = Path.of(location);
+        return open(Path.of(location));
+    }
+
+    /** Opens the target in a directory, which must be an absolute path. */
+    public static BackupTarget open(Path directory) {
         if (!directory.isAbsolute()) {
-            throw new IllegalArgumentException("the backup directory " + location + " is not an absolute path");
+            throw new IllegalArgumentException("the backup directory " + directory + " is not an absolute path");
         }
         return new DirectoryTarget(directory);
     }

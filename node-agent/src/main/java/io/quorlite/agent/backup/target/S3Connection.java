@@ -2,20 +2,11 @@ package io.quorlite.agent.backup.target;
 
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
-import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -52,7 +43,7 @@ final class S3Connection implements AutoCloseable {
         URI endpoint = custom.orElseGet(() -> URI.create("https://s3." + region + ".amazonaws.com"));
         Optional<URI> proxy = S3Proxies.select(settings, endpoint);
         errors = new S3Errors(endpoint, proxy.orElse(null), limits, credentials::secrets);
-        http = new WatchedHttpClient(http(settings, proxy, limits), limits.stall());
+        http = new WatchedHttpClient(http(settings, endpoint, proxy, limits), limits.stall());
         try {
             client = client(
                     custom, region, Objects.requireNonNullElse(settings.pathStyle(), custom.isPresent()), limits);
@@ -113,7 +104,7 @@ final class S3Connection implements AutoCloseable {
         return builder.build();
     }
 
-    private SdkHttpClient http(S3Settings settings, Optional<URI> proxy, S3Limits limits) {
+    private SdkHttpClient http(S3Settings settings, URI endpoint, Optional<URI> proxy, S3Limits limits) {
         Apache5HttpClient.Builder builder = Apache5HttpClient.builder()
                 .connectionTimeout(limits.stall())
                 .socketTimeout(limits.stall())
@@ -121,11 +112,15 @@ final class S3Connection implements AutoCloseable {
                 .useIdleConnectionReaper(false)
                 .expectContinueEnabled(false)
                 .proxyConfiguration(proxyConfiguration(proxy));
-        Optional.ofNullable(settings.caFile())
-                .or(() -> settings.variable("AWS_CA_BUNDLE").map(Path::of))
-                .or(() -> fromProfile("ca_bundle", Path::of))
-                .map(S3Connection::trustOnly)
-                .ifPresent(trust -> builder.tlsTrustManagersProvider(trust::getTrustManagers));
+        if (endpoint.getScheme().equals("https")
+                || proxy.map(URI::getScheme).orElse("").equals("https")) {
+            TrustManagerFactory trust = Optional.ofNullable(settings.caFile())
+                    .or(() -> settings.variable("AWS_CA_BUNDLE").map(Path::of))
+                    .or(() -> fromProfile("ca_bundle", Path::of))
+                    .map(S3Trust::only)
+                    .orElseGet(S3Trust::system);
+            builder.tlsTrustManagersProvider(trust::getTrustManagers);
+        }
         return builder.build();
     }
 
@@ -140,30 +135,6 @@ final class S3Connection implements AutoCloseable {
             }
         });
         return builder.build();
-    }
-
-    private static TrustManagerFactory trustOnly(Path caFile) {
-        Matcher pem = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----")
-                .matcher(SecretText.read(caFile));
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            while (pem.find()) {
-                InputStream der =
-                        new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)));
-                store.setCertificateEntry(
-                        "ca" + store.size(),
-                        CertificateFactory.getInstance("X.509").generateCertificate(der));
-            }
-            if (store.size() == 0) {
-                throw new AgentException(ExitCode.IDENTITY, "the CA file " + caFile + " contains no PEM certificate");
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            return trust;
-        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new AgentException(ExitCode.IDENTITY, "the CA file " + caFile + " contains an invalid certificate");
-        }
     }
 
     S3Client client() {

@@ -10,6 +10,7 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.SettingText;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.config.Version;
 import io.quorlite.agent.error.AgentException;
@@ -167,7 +168,7 @@ public final class InspectCommand extends AgentCommand {
         for (Key key : Key.values()) {
             settings.add(Map.of(
                     "key", key.path(),
-                    "value", configuration.text(key),
+                    "value", SettingText.shown(key, configuration.text(key)),
                     "origin", configuration.get(key).origin()));
         }
         return Json.write(settings);

@@ -1,31 +1,37 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.BackupCatalog;
+import io.quorlite.agent.backup.BackupCatalog.Entry;
 import io.quorlite.agent.backup.BackupSettings;
 import io.quorlite.agent.backup.Retention;
 import io.quorlite.agent.backup.Retention.Stored;
 import io.quorlite.agent.backup.ScheduledFiles;
+import io.quorlite.agent.backup.format.PackedBackup;
+import io.quorlite.agent.backup.target.BackupTarget;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,15 +40,15 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         description = {
             "Deletes old scheduled backups and keeps the newest ones.",
-            "Every backup that is kept is verified first. A corrupt backup does not count towards"
+            "Every backup that is kept is verified first, which downloads a backup in S3. A corrupt backup does not count towards"
                     + " --keep and is not deleted. Other files are not touched."
         })
 final class BackupPruneCommand extends AgentCommand {
     @Parameters(
-            paramLabel = "DIR",
+            paramLabel = "LOCATION",
             arity = "0..1",
-            description = "The directory (default: the local node's directory for scheduled backups).")
-    @Nullable Path directory;
+            description = "A directory or s3://BUCKET/PREFIX (default: the local node's backup.directory).")
+    @Nullable String location;
 
     @Option(names = "--keep", required = true, paramLabel = "N", description = "The number of backups to keep.")
     int keep;
@@ -65,6 +71,9 @@ final class BackupPruneCommand extends AgentCommand {
     @Option(names = "--trust-encrypted", description = "Count encrypted backups as intact without verifying them.")
     boolean trustEncrypted;
 
+    @Mixin
+    final S3Options s3 = new S3Options();
+
     private @Nullable Passphrase passphrase;
 
     @Override
@@ -72,21 +81,18 @@ final class BackupPruneCommand extends AgentCommand {
         if (keep < 1) {
             throw new AgentException(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
         }
-        List<Stored> surplus = new ArrayList<>();
+        List<Entry> surplus = new ArrayList<>();
         int stored = 0;
-        for (List<Stored> cluster : byCluster().values()) {
-            stored += cluster.size();
-            surplus.addAll(surplus(cluster));
-        }
-        long bytes = 0;
-        List<String> files = new ArrayList<>();
-        for (Stored one : surplus) {
-            bytes += Files.size(one.file());
-            files.add(one.file().toString());
-            if (!dryRun) {
-                Files.delete(one.file());
+        BackupSettings node = location == null ? BackupSettings.of(folder()) : null;
+        // the default directory does not exist before the first scheduled backup
+        if (node == null || !node.createsDirectory() || Files.isDirectory(Path.of(node.directory()))) {
+            try (BackupCatalog catalog = BackupCommand.catalog(
+                    this, node == null ? Objects.requireNonNull(location) : node.directory(), s3)) {
+                stored = prune(catalog, surplus);
             }
         }
+        long bytes = surplus.stream().mapToLong(entry -> entry.object().bytes()).sum();
+        List<String> files = surplus.stream().map(Entry::location).toList();
         if (global.output.isMachine()) {
             Map<String, Object> result = new TreeMap<>();
             result.put("dryRun", dryRun);
@@ -103,62 +109,91 @@ final class BackupPruneCommand extends AgentCommand {
         return ExitCode.OK;
     }
 
-    private Map<Long, List<Stored>> byCluster() throws IOException {
-        List<Stored> stored = new ArrayList<>();
-        for (Path file : candidates()) {
-            try {
-                Stored one = new Stored(file, BackupFiles.read(file));
-                if (all || ScheduledFiles.isScheduledBackup(one)) {
-                    stored.add(one);
-                }
-            } catch (DamagedBackupException e) {
-                err().println("skipped " + file + ": " + e.getMessage());
+    /** Deletes the old backups, and adds them to {@code surplus}. Returns the number of backups that counted. */
+    private int prune(BackupCatalog catalog, List<Entry> surplus) throws IOException {
+        Map<String, Entry> entries = new HashMap<>();
+        Map<Long, List<Stored>> clusters = new TreeMap<>();
+        for (Entry entry : catalog.entries(name -> true)) {
+            if (entry.backup() == null) {
+                skip(
+                        entry,
+                        Objects.requireNonNullElse(entry.problem(), "an uncompressed backup in S3 is never pruned"));
+                continue;
+            }
+            Stored one = new Stored(entry.object().name(), entry.backup());
+            if (all || ScheduledFiles.isScheduledBackup(one)) {
+                entries.put(one.name(), entry);
+                clusters.computeIfAbsent(one.backup().clusterId(), id -> new ArrayList<>())
+                        .add(one);
             }
         }
-        return stored.stream()
-                .collect(Collectors.groupingBy(one -> one.backup().clusterId(), TreeMap::new, Collectors.toList()));
+        for (List<Stored> cluster : clusters.values()) {
+            List<Entry> newestFirst = Retention.newestFirst(cluster).stream()
+                    .map(one -> Objects.requireNonNull(entries.get(one.name())))
+                    .toList();
+            surplus.addAll(surplus(catalog, newestFirst));
+        }
+        if (!dryRun) {
+            catalog.target()
+                    .delete(surplus.stream().map(entry -> entry.object().name()).toList());
+            discardAbandonedUploads(catalog.target());
+        }
+        return entries.size();
     }
 
-    private List<Path> candidates() throws IOException {
-        if (directory != null) {
-            return BackupCommand.candidates(directory);
+    private void discardAbandonedUploads(BackupTarget target) {
+        Instant before = Instant.now().minus(ScheduledFiles.UPLOAD_AGE_MAX);
+        try {
+            for (String prefix :
+                    List.of(ScheduledFiles.PREFIX, BackupFormat.QUORLITE.prefix(), BackupFormat.ETCD.prefix())) {
+                target.discardUnfinished(prefix, before);
+            }
+        } catch (IOException e) {
+            err().println("skipped unfinished uploads: " + ErrorTranslator.describe(e));
         }
-        Path scheduled = BackupSettings.of(folder()).directory();
-        return Files.isDirectory(scheduled)
-                ? BackupCommand.candidates(scheduled)
-                : List.of(); // the directory does not exist before the first scheduled backup
     }
 
     /**
      * Returns the backups of one cluster that can be deleted: those older than its newest {@link #keep} intact backups.
      */
-    private List<Stored> surplus(List<Stored> cluster) throws IOException {
-        List<Stored> rest = Retention.newestFirst(cluster);
+    private List<Entry> surplus(BackupCatalog catalog, List<Entry> newestFirst) throws IOException {
+        List<Entry> rest = newestFirst;
         int missing = keep;
         while (missing > 0 && rest.size() > missing) {
-            missing -= isIntact(rest.get(0).file()) ? 1 : 0;
+            missing -= isIntact(catalog, rest.get(0)) ? 1 : 0;
             rest = rest.subList(1, rest.size());
         }
         return missing == 0 ? rest : List.of();
     }
 
-    private boolean isIntact(Path file) throws IOException {
+    private boolean isIntact(BackupCatalog catalog, Entry entry) throws IOException {
+        if (entry.encrypted() && trustEncrypted) {
+            return true;
+        }
+        Passphrase key = entry.encrypted() ? passphrase(entry.location()) : null;
+        Path file = catalog.file(entry.object().name());
         try {
-            if (!EncryptedBackup.isEncryptedBackup(file)) {
-                var unused = BackupFiles.verify(file);
-            } else if (!trustEncrypted) {
-                EncryptedBackup.check(file, passphrase(file), Throttle.none());
+            if (file != null) {
+                PackedBackup.check(file, key, Throttle.none());
+            } else {
+                try (DownloadedBackup copy = DownloadedBackup.of(this, catalog.target(), entry.object())) {
+                    PackedBackup.check(copy.file(), key, Throttle.none());
+                }
             }
             return true;
         } catch (DamagedBackupException e) {
-            err().println("skipped " + file + ": " + e.getMessage());
+            skip(entry, e.getMessage());
         } catch (WrongPassphraseException e) {
-            err().println("skipped " + file + ": it was encrypted with a different passphrase");
+            skip(entry, "it was encrypted with a different passphrase");
         }
         return false;
     }
 
-    private Passphrase passphrase(Path backup) {
+    private void skip(Entry entry, @Nullable String reason) {
+        err().println("skipped " + entry.location() + ": " + reason);
+    }
+
+    private Passphrase passphrase(String backup) {
         if (passphrase == null) {
             Path file = passphraseFile != null
                     ? passphraseFile

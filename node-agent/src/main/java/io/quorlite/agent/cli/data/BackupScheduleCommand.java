@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Shows the backup schedule, the latest scheduled backup and any failure. With arguments,"
                     + " changes the schedule for all nodes.",
             "One node, preferably a follower, creates the backups for the whole cluster. It stores"
-                    + " them in its own backup.directory."
+                    + " them in its own backup.directory, which may be s3://BUCKET/PREFIX."
         })
 final class BackupScheduleCommand extends AgentCommand {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.data;
 
+import io.quorlite.agent.backup.target.BackupTargets;
 import io.quorlite.agent.backup.target.S3Location;
 import io.quorlite.agent.backup.target.S3Settings;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -73,6 +74,15 @@ final class S3Options {
      */
     static S3Location location(String url) {
         return parse("Invalid location", url, S3Location::parse);
+    }
+
+    /**
+     * Validates a directory or an S3 URL from the command line, and returns an absolute path or the URL.
+     *
+     * @throws AgentException if the location is an invalid URL
+     */
+    static String resolve(String location) {
+        return parse("Invalid location", location, text -> BackupTargets.resolve(text, Path.of("")));
     }
 
     private static <T> T parse(String what, String text, Function<String, T> parser) {

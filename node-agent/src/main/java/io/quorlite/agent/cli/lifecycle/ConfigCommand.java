@@ -9,6 +9,8 @@ import io.quorlite.agent.config.ConfigFiles;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.Setting;
+import io.quorlite.agent.config.SettingText;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.node.NodeSettings;
@@ -36,6 +38,10 @@ public final class ConfigCommand extends GroupCommand {
                 new DataFolder(options.dataDirectory(command, command.folder().root())));
     }
 
+    private static Setting shown(Configuration configuration, Key key) {
+        return SettingText.shown(key, configuration.get(key));
+    }
+
     @Command(name = "show", description = "Shows every setting.")
     static final class Show extends AgentCommand {
         @Mixin
@@ -50,7 +56,11 @@ public final class ConfigCommand extends GroupCommand {
             if (global.output == OutputForm.JSON || (origin && global.output.isMachine())) {
                 Map<String, Object> all = new LinkedHashMap<>();
                 for (Key key : Key.values()) {
-                    all.put(key.path(), origin ? configuration.get(key) : configuration.text(key));
+                    all.put(
+                            key.path(),
+                            origin
+                                    ? shown(configuration, key)
+                                    : shown(configuration, key).text());
                 }
                 Output.machine(out(), global.output, "Configuration", Map.of("settings", all));
                 return ExitCode.OK;
@@ -59,7 +69,7 @@ public final class ConfigCommand extends GroupCommand {
                 Map<Key, String> values = new EnumMap<>(Key.class);
                 for (Key key : Key.values()) {
                     if (key != Key.DATA_DIR || !configuration.text(key).isEmpty()) {
-                        values.put(key, configuration.text(key));
+                        values.put(key, shown(configuration, key).text());
                     }
                 }
                 out().print(ConfigFiles.write(values));
@@ -69,7 +79,7 @@ public final class ConfigCommand extends GroupCommand {
             for (Key key : Key.values()) {
                 table.row(
                         key.path(),
-                        configuration.text(key),
+                        shown(configuration, key).text(),
                         configuration.get(key).origin());
             }
             out().print(table);

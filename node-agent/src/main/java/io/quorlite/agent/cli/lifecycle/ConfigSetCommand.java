@@ -11,6 +11,7 @@ import io.quorlite.agent.config.ConfigFiles;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
+import io.quorlite.agent.config.SettingText;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
@@ -134,7 +135,8 @@ public final class ConfigSetCommand extends AgentCommand {
 
     private void show(Map<Key, String> wanted, Map<Key, String> states, Path dropIn) {
         List<Setting> settings = new ArrayList<>();
-        wanted.forEach((key, value) -> settings.add(new Setting(key.path(), value, states.getOrDefault(key, ""))));
+        wanted.forEach((key, value) ->
+                settings.add(new Setting(key.path(), SettingText.shown(key, value), states.getOrDefault(key, ""))));
         if (global.output.isMachine()) {
             Map<String, Object> result = new LinkedHashMap<>();
             result.put("file", dropIn.toString());

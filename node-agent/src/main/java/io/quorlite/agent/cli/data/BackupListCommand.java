@@ -1,0 +1,135 @@
+package io.quorlite.agent.cli.data;
+
+import io.quorlite.agent.backup.BackupCatalog;
+import io.quorlite.agent.backup.BackupCatalog.Entry;
+import io.quorlite.agent.backup.BackupSettings;
+import io.quorlite.agent.backup.target.BackupTargets;
+import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.cli.output.Output;
+import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.Sizes;
+import io.quorlite.agent.error.AgentException;
+import io.quorlite.agent.error.ExitCode;
+import io.quorlite.backup.Backup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup list}: lists the backups in a directory or an S3 prefix. */
+@Command(
+        name = "list",
+        description = "Lists the backups in a directory or an S3 prefix, and detects truncated ones. Use 'verify' for a"
+                + " full check.")
+final class BackupListCommand extends AgentCommand {
+    @Parameters(
+            paramLabel = "LOCATION",
+            arity = "0..1",
+            description = "A directory or s3://BUCKET/PREFIX (default: the current directory and the local node's"
+                    + " backup.directory).")
+    @Nullable String location;
+
+    @Mixin
+    final S3Options s3 = new S3Options();
+
+    @Override
+    public ExitCode execute() throws Exception {
+        List<Entry> entries = new ArrayList<>();
+        List<String> searched = new ArrayList<>();
+        for (String one : locations()) {
+            try (BackupCatalog catalog = BackupCommand.catalog(this, one, s3)) {
+                entries.addAll(catalog.entries(name -> true));
+                searched.add(catalog.target().location(""));
+            } catch (IOException | AgentException e) {
+                if (!entries.isEmpty() && !global.output.isMachine()) {
+                    show(entries, searched); // the local backups matter most while the others are out of reach
+                    out().flush();
+                }
+                throw e;
+            }
+        }
+        show(entries, searched);
+        return entries.stream().allMatch(entry -> entry.problem() == null) ? ExitCode.OK : ExitCode.CORRUPTION;
+    }
+
+    private List<String> locations() throws IOException {
+        if (location != null) {
+            return List.of(location);
+        }
+        BackupSettings node = BackupSettings.of(folder());
+        if (BackupTargets.isS3(node.directory())) {
+            return List.of("", node.directory());
+        }
+        Path scheduled = Path.of(node.directory());
+        boolean isMissing = !node.createsDirectory() && Files.notExists(scheduled);
+        boolean isSeparate = Files.isDirectory(scheduled)
+                && Files.isReadable(scheduled)
+                && !Files.isSameFile(scheduled, Path.of("").toAbsolutePath());
+        return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
+    }
+
+    private void show(List<Entry> entries, List<String> searched) {
+        if (global.output.isMachine()) {
+            Output.machine(
+                    out(),
+                    global.output,
+                    "Backups",
+                    Map.of(
+                            "backups",
+                            entries.stream().map(BackupListCommand::fields).toList()));
+        } else if (global.output == OutputForm.QUIET) {
+            entries.forEach(entry -> out().println(entry.location()));
+        } else if (entries.isEmpty()) {
+            out().println("there are no backups in " + String.join(" or ", searched));
+        } else {
+            TextTable table = new TextTable("CREATED (UTC)", "REVISION", "SIZE", "CLUSTER", "FILE");
+            entries.forEach(entry -> addRow(table, entry));
+            out().print(table);
+        }
+    }
+
+    private void addRow(TextTable table, Entry entry) {
+        String name = location == null ? entry.location() : entry.object().name();
+        String size = Sizes.format(entry.object().bytes());
+        Backup backup = entry.backup();
+        if (backup == null) {
+            String note = entry.problem() == null
+                    ? "  uncompressed; 'verify' shows its content"
+                    : " cannot be used: " + entry.problem();
+            table.row("-", "-", size, "-", name + note);
+            return;
+        }
+        table.row(
+                BackupCommand.created(backup),
+                Long.toString(backup.revision()),
+                size,
+                StatusTable.shortId(BackupCommand.hex(backup.clusterId())),
+                name + (entry.encrypted() ? "  encrypted" : "") + (includesCa(entry) ? ", with the CA" : ""));
+    }
+
+    private static Map<String, Object> fields(Entry entry) {
+        if (entry.problem() != null) {
+            return Map.of("file", entry.location(), "problem", entry.problem());
+        }
+        Map<String, Object> fields = entry.backup() == null
+                ? new LinkedHashMap<>(Map.of("file", entry.location()))
+                : BackupCommand.fields(entry.location(), entry.backup());
+        fields.put("encrypted", entry.encrypted());
+        fields.put("storedBytes", Long.toString(entry.object().bytes()));
+        fields.put("includesCa", includesCa(entry));
+        return fields;
+    }
+
+    private static boolean includesCa(Entry entry) {
+        return entry.header() != null && entry.header().hasClusterCa();
+    }
+}
