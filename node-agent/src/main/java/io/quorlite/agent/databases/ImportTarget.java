@@ -36,7 +36,8 @@ final class ImportTarget implements AutoCloseable {
     /** The SQLStates with which a node of 0.2 (a syntax error) and a cluster that is not finalized (a refusal) reject an upload. */
     private static final Set<String> NO_UPLOAD = Set.of("42000", "0A500");
 
-    private static final int CHUNK_BYTES = 1 << 20;
+    /** Fits into a gRPC message even if the node has the lowest {@code requests.maxBytes}. */
+    private static final int CHUNK_BYTES = 512 << 10;
 
     /** The number of times that an interrupted upload restarts the retry timeout. A single attempt can take longer than that timeout. */
     private static final int TIMEOUT_RESTARTS_MAX = 10;
@@ -134,6 +135,20 @@ final class ImportTarget implements AutoCloseable {
                     }
                 },
                 failure -> String.valueOf(failure.getMessage()).contains("database that is not empty"));
+    }
+
+    /** Replaces the database with a file, atomically, whatever the database contains. Retries like {@link #upload}. */
+    void replace(Path file, Progress progress) throws SQLException, IOException {
+        long total = Files.size(file);
+        withRetries(
+                target -> {
+                    send(target, file, total, progress);
+                    try (PreparedStatement replace = target.prepareStatement(ImportStatements.REPLACE)) {
+                        replace.setLong(1, total);
+                        replace.execute();
+                    }
+                },
+                failure -> false);
     }
 
     private void send(Connection target, Path file, long total, Progress progress) throws SQLException {

@@ -3,6 +3,7 @@ package io.quorlite.agent.databases;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.shell.Names;
+import io.quorlite.agent.shell.SqlErrors;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
@@ -16,8 +17,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
@@ -72,6 +75,15 @@ public final class SqliteFile implements AutoCloseable {
      * @throws AgentException if the file is missing, is not a SQLite database, is corrupt, or violates its foreign keys
      */
     public static SqliteFile open(Path file, Path temp, LongPredicate hasTempSpace) {
+        return open(file, temp, hasTempSpace, true);
+    }
+
+    /** Opens a file that was saved from a cluster database, like {@link #open}. Its rows are not checked against its foreign keys. */
+    public static SqliteFile openSaved(Path file, Path temp, LongPredicate hasTempSpace) {
+        return open(file, temp, hasTempSpace, false);
+    }
+
+    private static SqliteFile open(Path file, Path temp, LongPredicate hasTempSpace, boolean checksForeignKeys) {
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
                     ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
@@ -82,6 +94,9 @@ public final class SqliteFile implements AutoCloseable {
         try {
             opened = new SqliteFile(file, directory, FileReader.copy(file, directory));
             opened.requireIntact();
+            if (checksForeignKeys) {
+                opened.requireForeignKeys();
+            }
             verified = true;
             return opened;
         } catch (SQLException | IOException e) {
@@ -109,6 +124,9 @@ public final class SqliteFile implements AutoCloseable {
                     file + " is corrupt: " + e.getMessage(),
                     "To salvage the readable data, run: sqlite3 FILE .recover");
         }
+    }
+
+    private void requireForeignKeys() throws SQLException {
         String table = text("PRAGMA foreign_key_check");
         if (table != null) {
             throw new AgentException(
@@ -292,6 +310,21 @@ public final class SqliteFile implements AutoCloseable {
                 .filter(name ->
                         columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name)));
         return names.findFirst().orElse(null);
+    }
+
+    /** Returns the row count of each table, by table name. */
+    public Map<String, Long> rowCounts() {
+        try {
+            Map<String, Long> rows = new LinkedHashMap<>();
+            for (SourceTable table : schema().tables()) {
+                if (!table.index()) {
+                    rows.put(table.name(), rows(table));
+                }
+            }
+            return rows;
+        } catch (SQLException e) {
+            throw SqlErrors.of(e);
+        }
     }
 
     long rows(SourceTable table) throws SQLException {

@@ -12,7 +12,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -21,7 +20,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a SQLite file into an empty database, by uploading its pages. A UTF-16 file, or any file for a cluster of version
+ * Copies a SQLite file into a database, by uploading its pages. A UTF-16 file, or any file for a cluster of version
  * 0.2, is copied row by row instead; tables with cyclic foreign keys are then filled together from staging tables. Not
  * thread-safe.
  */
@@ -68,17 +67,7 @@ public final class Transfer implements AutoCloseable {
 
     /** Returns the row count of each source table, by table name. */
     public Map<String, Long> contents() {
-        try {
-            Map<String, Long> rows = new LinkedHashMap<>();
-            for (SourceTable table : schema.tables()) {
-                if (!table.index()) {
-                    rows.put(table.name(), source.rows(table));
-                }
-            }
-            return rows;
-        } catch (SQLException e) {
-            throw SqlErrors.of(e);
-        }
+        return source.rowCounts();
     }
 
     /**
@@ -109,6 +98,28 @@ public final class Transfer implements AutoCloseable {
             } else {
                 copyRows();
             }
+        } catch (SQLException e) {
+            throw SqlErrors.of(e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write or read the temporary copy of " + source.path(), e);
+        }
+    }
+
+    /**
+     * Replaces the target database's whole content with the file, in one transaction.
+     *
+     * @throws AgentException if the cluster cannot import pages
+     */
+    public void replace() {
+        try {
+            if (!target.acceptsPages()) {
+                throw new AgentException(
+                        ExitCode.VERSION_SKEW,
+                        "NOT_FINALIZED",
+                        "Cannot restore an SQL database, because the cluster's upgrade from 0.2 is not finalized.",
+                        "Upgrade all nodes, and then run: node-agent upgrade finalize");
+            }
+            target.replace(source.compact(), progress);
         } catch (SQLException e) {
             throw SqlErrors.of(e);
         } catch (IOException e) {

@@ -2,7 +2,7 @@ package io.quorlite.internal.sql.session;
 
 /**
  * The internal statements with which {@code sql import} uploads a database file to the leader. They are not SQL, so they
- * cannot collide with an application's statements. Drivers and followers forward them like any write. Both must be sent
+ * cannot collide with an application's statements. Drivers and followers forward them like any write. They must be sent
  * exactly as written here, in auto-commit mode, on one connection. After a conflict (SQLState 40001), the client must
  * restart at offset 0.
  */
@@ -15,9 +15,12 @@ public final class ImportStatements {
     /** Checks the uploaded file, and replaces the empty database with it. The parameter is the file's size in bytes. */
     public static final String FINISH = VERB + " FINISH ?";
 
+    /** Like {@link #FINISH}, but replaces a database that need not be empty. A partial restore uses it. */
+    public static final String REPLACE = VERB + " REPLACE ?";
+
     private ImportStatements() {}
 
     public static boolean includes(String sql) {
-        return sql.equals(APPEND) || sql.equals(FINISH);
+        return sql.equals(APPEND) || sql.equals(FINISH) || sql.equals(REPLACE);
     }
 }

@@ -209,7 +209,7 @@ public final class SqlSession implements AutoCloseable {
                 upload.append(parameters);
                 continues = true;
             } else {
-                importFile(upload.verify(parameters));
+                importFile(upload.verify(parameters), sql.equals(ImportStatements.REPLACE));
             }
         } finally {
             if (!continues) {
@@ -218,11 +218,11 @@ public final class SqlSession implements AutoCloseable {
         }
     }
 
-    private void importFile(Path file) throws SqlFailure {
+    private void importFile(Path file, boolean overwrite) throws SqlFailure {
         ScheduledTransaction writing = turn(new TransactionTranscript(seeds.getAsLong(), sessionState, account));
         turn = writing;
         try {
-            leader.importFile(writing, file);
+            leader.importFile(writing, file, overwrite);
         } finally {
             turn = null;
         }

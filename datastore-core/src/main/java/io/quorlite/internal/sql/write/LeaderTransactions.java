@@ -342,11 +342,12 @@ public final class LeaderTransactions {
     }
 
     /**
-     * Replaces an empty database with a copy of a database file, and waits until the change is committed.
+     * Replaces the database with a copy of a database file, and waits until the change is committed.
      *
      * @param file a verified database with the same page size and text encoding. The caller may delete it after this method returns
+     * @param overwrite whether to accept a database that is not empty
      */
-    public void importFile(ScheduledTransaction scheduled, Path file) throws SqlFailure {
+    public void importFile(ScheduledTransaction scheduled, Path file, boolean overwrite) throws SqlFailure {
         scheduled.exclusive = true;
         scheduled.lastCall = true;
         withWriteLock(
@@ -357,7 +358,7 @@ public final class LeaderTransactions {
                     if (scheduler.openGroup().format() == GroupFormat.STATEMENTS) {
                         throw StatementRecorder.unsupported("importing pages");
                     }
-                    transaction.replaceDatabase(replica.openImport(file));
+                    transaction.replaceDatabase(replica.openImport(file, overwrite));
                     end(scheduled, transaction, true);
                     return true;
                 });

@@ -278,9 +278,9 @@ public final class SqlReplica implements AutoCloseable {
         return settings.extensions();
     }
 
-    /** Opens a file whose pages are to replace this database, which must be empty. */
-    FileImage openImport(Path source) throws SQLException, SqlFailure {
-        if (!writer().isEmpty()) {
+    /** Opens a file whose pages are to replace this database, which must be empty unless {@code overwrite} is set. */
+    FileImage openImport(Path source, boolean overwrite) throws SQLException, SqlFailure {
+        if (!overwrite && !writer().isEmpty()) {
             throw SqlFailure.ofStatement(
                     SQLiteErrorCode.SQLITE_ERROR.code, "cannot import into a database that is not empty");
         }

@@ -111,6 +111,31 @@ class FileUploadTest {
         }
     }
 
+    private void replace(byte[] file) throws SQLException {
+        append(0, file);
+        try (PreparedStatement replace = connection.prepareStatement(ImportStatements.REPLACE)) {
+            replace.setLong(1, file.length);
+            replace.execute();
+        }
+    }
+
+    @Test
+    void replacesNonEmptyDatabaseAndRollsBackTransactionThatReadItsOldRows() throws Exception {
+        execute("CREATE TABLE t(a, b); INSERT INTO t VALUES (100, zeroblob(500000))");
+        assertFails(() -> replace(new byte[PAGE_BYTES]), "42000", "not a SQLite database");
+        try (Connection other = store.databases().dataSource("test" + count).getConnection();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("UPDATE t SET a = a + 1 RETURNING a");
+
+            replace(file(ROWS));
+
+            assertFails(other::commit, "40001", "");
+        }
+        assertThat(value("SELECT sum(a) FROM t")).isEqualTo("4");
+        assertThat(value("PRAGMA integrity_check")).isEqualTo("ok");
+    }
+
     private static List<String> stagedFiles() throws IOException {
         try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
             return files.map(Path::toString)
