@@ -2,9 +2,11 @@ package io.quorlite.agent.kvsql;
 
 import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.lease.Lease;
 import io.quorlite.mvcc.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Reads etcd keys from a database file that no node is using: a backup, or a copy of a stopped node's database. */
 public final class FileKeys implements KeySource {
@@ -44,6 +46,10 @@ public final class FileKeys implements KeySource {
     @Override
     public void changes(long after, long upTo, Visitor visitor) throws IOException {
         visit(after, upTo, visitor);
+    }
+
+    public List<Lease> leases() {
+        return file.leases();
     }
 
     private void visit(long after, long upTo, Visitor visitor) throws IOException {

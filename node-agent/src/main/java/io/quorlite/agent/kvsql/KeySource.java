@@ -38,6 +38,11 @@ public interface KeySource extends AutoCloseable {
      */
     void keys(long revision, Visitor visitor) throws IOException, CompactedException;
 
+    /** Visits the newest keys. A running node's keys may be from different revisions, so a compaction does not interfere. */
+    default void latest(Visitor visitor) throws IOException, CompactedException {
+        keys(extent().revision(), visitor);
+    }
+
     /**
      * Visits all changes, including deletions, after revision {@code after} up to and including {@code upTo}.
      *

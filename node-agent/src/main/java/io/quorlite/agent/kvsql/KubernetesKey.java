@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  *     {@code widgets.example.com}
  * @param namespace null for a cluster-scoped object
  */
-record KubernetesKey(
+public record KubernetesKey(
         String resource,
         @Nullable String namespace,
         @Nullable String name) {
-    private static final String PREFIX = "/registry/";
+    /** The default of the API server's {@code --etcd-prefix}, with a final slash. */
+    public static final String DEFAULT_PREFIX = "/registry/";
 
     /** The resources whose name in the storage key differs from their name in the API. */
     private static final Map<String, String> RESOURCES = Map.of(
@@ -28,11 +29,16 @@ record KubernetesKey(
 
     /** Parses a key, or returns null if it is not a Kubernetes key. */
     static @Nullable KubernetesKey of(String key) {
-        if (!key.startsWith(PREFIX)) {
+        return of(DEFAULT_PREFIX, key);
+    }
+
+    /** Parses a key of the API server with the given prefix, which ends with a slash. Returns null for any other key. */
+    public static @Nullable KubernetesKey of(String prefix, String key) {
+        if (!key.startsWith(prefix)) {
             return null;
         }
-        String[] parts = key.substring(PREFIX.length()).split("/");
-        if (parts[0].isEmpty()) {
+        String[] parts = key.substring(prefix.length()).split("/");
+        if (parts.length == 0 || parts[0].isEmpty()) {
             return null;
         }
         String two = parts.length > 1 ? parts[0] + "/" + parts[1] : parts[0];
@@ -44,6 +50,11 @@ record KubernetesKey(
         }
         boolean grouped = parts[0].contains(".") && parts.length > 1;
         return grouped ? named(parts[1] + "." + parts[0], parts, 2) : named(parts[0], parts, 1);
+    }
+
+    /** Returns whether this is the key of a Namespace object. */
+    public boolean isNamespace() {
+        return namespace == null && resource.equals("namespaces");
     }
 
     private static KubernetesKey named(String resource, String[] parts, int from) {

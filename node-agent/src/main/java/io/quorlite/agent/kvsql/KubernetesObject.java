@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * and metadata are decoded, with the API's field names, because the rest would need the schema of every type and
  * version. Does no I/O.
  */
-final class KubernetesObject {
+public final class KubernetesObject {
     private static final byte[] PROTOBUF = {'k', '8', 's', 0};
 
     private KubernetesObject() {}
 
     /** Returns the object as JSON, or null if the value is neither JSON nor Kubernetes protobuf. */
-    static @Nullable String json(byte[] value) {
+    public static @Nullable String json(byte[] value) {
         if (value.length > 0 && value[0] == '{') {
             String text = new String(value, StandardCharsets.UTF_8);
             return isJson(text) ? text : null;

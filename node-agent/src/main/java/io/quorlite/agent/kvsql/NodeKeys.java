@@ -58,6 +58,11 @@ public final class NodeKeys implements KeySource {
     }
 
     @Override
+    public void latest(Visitor visitor) throws IOException, CompactedException {
+        keys(0, visitor);
+    }
+
+    @Override
     public void changes(long after, long upTo, Visitor visitor) throws IOException, CompactedException {
         long next = after + 1;
         int skip = 0;

@@ -1,6 +1,6 @@
 /**
  * The key space as read-only SQL tables, copied into a private SQLite database of the client process. Only the commands
- * use this package.
+ * and the package {@code restore} use this package.
  */
 @NullMarked
 package io.quorlite.agent.kvsql;

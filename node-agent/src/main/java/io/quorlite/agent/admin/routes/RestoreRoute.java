@@ -45,6 +45,7 @@ public final class RestoreRoute {
         routes.addUpload("POST", PATH, AdminCaller.Access.OPERATE, staging, route::restore)
                 .add("POST", PLAN, AdminCaller.Access.OPERATE, route::plan)
                 .add("GET", PATH, AdminCaller.Access.READ, request -> route.progress());
+        KeyRestoreRoutes.add(routes, store, staging);
     }
 
     /**

@@ -80,13 +80,15 @@ final class ClusterRestore {
                 : RestoreChanges.ofRunning(current, StoreContents.of(file));
         if (dryRun) {
             progress.done("backup is whole", "backup verified", backup.content());
-            printDryRun(plan, backup, changes);
+            printDryRun(plan, backup, changes, KeyPreview.ofRunning(command, node, file, true));
             return ExitCode.OK;
         }
+        KeyPreview.ofRunning(command, node, file, false).print(progress);
         changes.forEach(progress::say);
         Confirmation.ask(
                 command,
-                "Replace the " + keys(plan.currentKeys()) + " of the running cluster with the data in " + source + "?");
+                "Replace the " + KeyPreview.keys(plan.currentKeys()) + " of the running cluster with the data in "
+                        + source + "?");
         long revision = Json.read(send(options), RestoreRoute.Restored.class).revision();
         progress.done("backup restored", backup.content());
         report(revision, plan, backup, changes);
@@ -104,11 +106,7 @@ final class ClusterRestore {
                     ExitCode.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");
         }
         if (!plan.sameCluster() && !options.otherCluster()) {
-            throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
-                    "OTHER_CLUSTER",
-                    "Refused: the backup belongs to a different cluster, or to this cluster before it was recreated.",
-                    "To restore it anyway, add --other-cluster.");
+            throw otherCluster();
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new AgentException(
@@ -121,14 +119,25 @@ final class ClusterRestore {
         }
     }
 
-    private void printDryRun(RestorePlan plan, VerifiedFile backup, List<String> changes) throws IOException {
+    static AgentException otherCluster() {
+        return new AgentException(
+                ExitCode.REFUSED_UNSAFE,
+                "OTHER_CLUSTER",
+                "Refused: the backup belongs to a different cluster, or to this cluster before it was recreated.",
+                "To restore it anyway, add --other-cluster.");
+    }
+
+    private void printDryRun(RestorePlan plan, VerifiedFile backup, List<String> changes, KeyPreview preview)
+            throws IOException {
         boolean countable = !EtcdSnapshot.isEtcdSnapshot(file);
         long keys = countable ? BackupFiles.keys(file) : 0;
-        progress.say("Would replace the " + keys(plan.currentKeys()) + " of the running cluster, at revision "
+        progress.say("Would replace the " + KeyPreview.keys(plan.currentKeys())
+                + " of the running cluster, at revision "
                 + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
                 + Sizes.format(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()
                 + " would be lost. Revisions would continue at about " + plan.revision()
                 + ", and older revisions would count as compacted.");
+        preview.print(progress);
         changes.forEach(progress::say);
         progress.say("Nothing was changed.");
         Map<String, Object> result = result(true, plan.revision(), plan, backup, changes);
@@ -136,6 +145,7 @@ final class ClusterRestore {
             result.put("keys", keys);
         }
         result.put("bytes", backup.bytes());
+        preview.addTo(result);
         progress.result("Restoration", result);
     }
 
@@ -160,10 +170,6 @@ final class ClusterRestore {
         result.put("replacedKeys", plan.currentKeys());
         result.put("changes", changes);
         return result;
-    }
-
-    private static String keys(long count) {
-        return count + (count == 1 ? " key" : " keys");
     }
 
     /**

@@ -35,8 +35,59 @@ import picocli.CommandLine.Parameters;
 final class DatabaseCommands {
     private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration TRANSFER = Duration.ofHours(6);
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private DatabaseCommands() {}
+
+    /** Describes a database by its row counts, given by table name. */
+    static String summary(Map<String, Long> tables) {
+        long rows = tables.values().stream().mapToLong(Long::longValue).sum();
+        return String.format(
+                Locale.ROOT,
+                "%d %s, %,d %s",
+                tables.size(),
+                tables.size() == 1 ? "table" : "tables",
+                rows,
+                rows == 1 ? "row" : "rows");
+    }
+
+    /** Exports a database of the cluster. The file gets its final name only after it is complete and synced. */
+    static void download(AgentCommand command, String name, boolean stale, Path target, ProgressLines lines)
+            throws IOException {
+        Path unfinished = target.resolveSibling(target.getFileName() + ".part");
+        lines.inProgress("copy", "the node is copying the database", 0, 0);
+        try {
+            AdminClients.open(command)
+                    .download(
+                            "POST",
+                            DatabaseRoutes.fileOf(name, stale),
+                            (body, length) -> receive(body, length, unfinished, lines),
+                            command.timeout(TRANSFER));
+            DurableFile.rename(unfinished, target);
+        } finally {
+            lines.endLine();
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private static void receive(InputStream body, long length, Path file, ProgressLines lines) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (long received = 0; received < length; ) {
+                int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
+                if (read < 0) {
+                    throw new EOFException("the database download ended prematurely after " + Sizes.format(received));
+                }
+                out.write(buffer, 0, read);
+                received += read;
+                lines.inProgress(
+                        "receive",
+                        "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
+                        received,
+                        length);
+            }
+        }
+    }
 
     @Command(name = "list", description = "Lists the SQL databases.")
     static final class ListAll extends AgentCommand {
@@ -148,20 +199,9 @@ final class DatabaseCommands {
                             + name
                             + global.dataDirOption());
         }
-
-        private static String summary(Map<String, Long> tables) {
-            long rows = tables.values().stream().mapToLong(Long::longValue).sum();
-            return String.format(
-                    Locale.ROOT,
-                    "%d %s, %,d %s",
-                    tables.size(),
-                    tables.size() == 1 ? "table" : "tables",
-                    rows,
-                    rows == 1 ? "row" : "rows");
-        }
     }
 
-    private record ImportProgress(ProgressLines lines) implements Transfer.Progress {
+    record ImportProgress(ProgressLines lines) implements Transfer.Progress {
         @Override
         public void uploaded(long bytes, long totalBytes) {
             lines.inProgress(
@@ -186,8 +226,6 @@ final class DatabaseCommands {
 
     @Command(name = "export", description = "Exports a consistent snapshot of a database as an ordinary SQLite file.")
     static final class Export extends AgentCommand {
-        private static final int BUFFER_BYTES = 64 << 10;
-
         @Parameters(index = "0", paramLabel = "DATABASE", description = "The name of the SQL database.")
         String name = "";
 
@@ -207,47 +245,14 @@ final class DatabaseCommands {
         @Override
         public ExitCode execute() throws IOException {
             Path target = NewFile.at(file, name + ".db");
-            Path unfinished = target.resolveSibling(target.getFileName() + ".part");
             ProgressLines lines = new ProgressLines(this);
-            lines.inProgress("copy", "the node is copying the database", 0, 0);
-            try {
-                AdminClients.open(this)
-                        .download(
-                                "POST",
-                                DatabaseRoutes.fileOf(name, stale),
-                                (body, length) -> receive(body, length, unfinished, lines),
-                                timeout(TRANSFER));
-                DurableFile.rename(unfinished, target);
-            } finally {
-                lines.endLine();
-                Files.deleteIfExists(unfinished);
-            }
+            download(this, name, stale, target, lines);
             lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);
             lines.result("DatabaseExport", Map.of("database", name, "file", target.toString()));
             if (global.output == OutputForm.QUIET) {
                 out().println(target);
             }
             return ExitCode.OK;
-        }
-
-        private static void receive(InputStream body, long length, Path file, ProgressLines lines) throws IOException {
-            byte[] buffer = new byte[BUFFER_BYTES];
-            try (OutputStream out = Files.newOutputStream(file)) {
-                for (long received = 0; received < length; ) {
-                    int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
-                    if (read < 0) {
-                        throw new EOFException(
-                                "the database download ended prematurely after " + Sizes.format(received));
-                    }
-                    out.write(buffer, 0, read);
-                    received += read;
-                    lines.inProgress(
-                            "receive",
-                            "receiving " + Sizes.format(received) + " / " + Sizes.format(length),
-                            received,
-                            length);
-                }
-            }
         }
     }
 }

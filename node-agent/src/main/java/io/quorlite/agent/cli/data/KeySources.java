@@ -108,20 +108,37 @@ final class KeySources {
     static KeySource ofBackup(AgentCommand command, BackupSource options, String source, String prefix)
             throws IOException {
         try (DecryptedFile decrypted = options.open(command, source)) {
-            if (EtcdSnapshot.isEtcdSnapshot(decrypted.file())) {
-                return throughCopy(
-                        copyDirectory -> {
-                            Path backup = copyDirectory.resolve("snapshot.db");
-                            var unused = EtcdSnapshot.toBackup(decrypted.file(), backup);
-                            return backup;
-                        },
-                        prefix);
-            }
-            var unused = BackupFiles.read(decrypted.file()); // rejects a file that is not a backup or is truncated
-            return FileKeys.open(decrypted.file(), KeyText.parse(prefix));
+            return ofFile(decrypted.file(), prefix);
         } catch (DamagedBackupException e) {
             throw corrupt(source, e);
         }
+    }
+
+    /** Opens the keys of a plain backup or an etcd snapshot. */
+    static FileKeys ofFile(Path file, String prefix) throws IOException {
+        if (EtcdSnapshot.isEtcdSnapshot(file)) {
+            return throughCopy(
+                    copyDirectory -> {
+                        Path backup = copyDirectory.resolve("snapshot.db");
+                        var unused = EtcdSnapshot.toBackup(file, backup);
+                        return backup;
+                    },
+                    prefix);
+        }
+        var unused = BackupFiles.read(file); // rejects a file that is not a backup or is truncated
+        return FileKeys.open(file, KeyText.parse(prefix));
+    }
+
+    /** Copies a stopped node's key-value database and opens the copy, without printing anything. */
+    static FileKeys ofStopped(DataFolder folder) throws IOException {
+        return throughCopy(
+                copyDirectory -> {
+                    try (StoppedDirectory stopped = StoppedDirectory.open(folder.root())) {
+                        stopped.saveRollbackCopy(copyDirectory);
+                    }
+                    return copyDirectory.resolve("quorlite.db");
+                },
+                "");
     }
 
     /** Returns the error for a corrupt backup. {@code source} is the backup as the user named it, possibly a URL. */
@@ -142,7 +159,7 @@ final class KeySources {
         Path into(Path directory) throws IOException;
     }
 
-    private static KeySource throughCopy(Copy copy, String prefix) throws IOException {
+    private static FileKeys throughCopy(Copy copy, String prefix) throws IOException {
         ScratchSpace scratchSpace = ScratchSpace.ofSqlite(System.getenv());
         scratchSpace.require();
         try (CopyDirectory directory = CopyDirectory.in(scratchSpace.directory())) {

@@ -1,0 +1,9 @@
+/**
+ * Compares a backup with a cluster's keys, and restores a part of a backup as ordinary new writes (a <i>partial
+ * restore</i>). The <i>wanted</i> state is that of the backup, and the <i>current</i> state is that of the cluster. This
+ * code runs in the command's process; the node only executes conditional writes.
+ */
+@NullMarked
+package io.quorlite.agent.restore;
+
+import org.jspecify.annotations.NullMarked;

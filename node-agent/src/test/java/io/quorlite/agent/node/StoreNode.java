@@ -1,0 +1,42 @@
+package io.quorlite.agent.node;
+
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
+import io.quorlite.datastore.Datastore;
+import io.quorlite.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A node without TLS in the test's JVM, for tests in other packages that run commands and inspect the store. */
+public final class StoreNode implements AutoCloseable {
+    private final Node node;
+
+    private StoreNode(Node node) {
+        this.node = node;
+    }
+
+    public static StoreNode start(Path dataDirectory, Map<Key, String> overrides)
+            throws IOException, InterruptedException {
+        List<Integer> ports = FreePorts.draw(3);
+        Map<Key, String> options = new HashMap<>(overrides);
+        options.put(Key.TLS_MODE, "none");
+        options.put(Key.LISTEN_CLIENT, "127.0.0.1:" + ports.get(0));
+        options.put(Key.LISTEN_PEER, "127.0.0.1:" + ports.get(1));
+        options.put(Key.LISTEN_ADMIN, "127.0.0.1:" + ports.get(2));
+        Configuration configuration = Configuration.load(options, Map.of(), dataDirectory.resolve(Configuration.FILE));
+        NodeSettings settings = NodeSettings.of(configuration, dataDirectory, "", "test");
+        return new StoreNode(Node.start(settings, configuration, () -> configuration, null));
+    }
+
+    public Datastore store() {
+        return node.store();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}
