@@ -9,7 +9,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts or decrypts the chunks of one file, in order, with AES-256-GCM. Each file has its own key, so the chunk
+ * Decrypts the chunks of one file, in order, with AES-256-GCM. Each file has its own key, so the chunk
  * number is enough to make the nonce unique. Not thread-safe.
  */
 final class ChunkCipher {
@@ -30,14 +30,6 @@ final class ChunkCipher {
         this.head = head;
     }
 
-    byte[] encrypt(byte[] chunk, boolean last) {
-        try {
-            return cipher(Cipher.ENCRYPT_MODE, last).doFinal(chunk);
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError("AES-GCM encryption failed, although every JDK must support it", e);
-        }
-    }
-
     /**
      * Decrypts the next chunk.
      *
@@ -50,7 +42,7 @@ final class ChunkCipher {
                     "the backup is truncated: the passphrase is correct, but chunk " + at + " is missing");
         }
         try {
-            return cipher(Cipher.DECRYPT_MODE, last).doFinal(chunk);
+            return cipher(last).doFinal(chunk);
         } catch (AEADBadTagException e) {
             throw new DamagedBackupException("the backup is corrupt or truncated: the passphrase is correct, but chunk "
                     + at + " fails its integrity check");
@@ -59,13 +51,13 @@ final class ChunkCipher {
         }
     }
 
-    private Cipher cipher(int mode, boolean last) throws GeneralSecurityException {
+    private Cipher cipher(boolean last) throws GeneralSecurityException {
         byte[] nonce = ByteBuffer.allocate(NONCE_BYTES)
                 .putInt(last ? 1 : 0)
                 .putLong(number++)
                 .array();
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
+        cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
         cipher.updateAAD(head);
         return cipher;
     }

@@ -1,80 +1,31 @@
 package io.quorlite.internal.backup;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.internal.storage.directory.DataDirectory;
-import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * Encrypts and decrypts backups with a passphrase. An encrypted backup starts with a plain-text header
+ * Decrypts the backups that release 0.2 encrypted; later releases write a {@link PackedHeader} instead. Such a backup starts with a plain-text header
  * ({@link EncryptionHeader}), followed by the backup in chunks. Each chunk is encrypted separately and authenticated
  * together with its position, a last-chunk flag and the header. Stateless.
  */
 public final class EncryptedBackup {
     /** The plaintext size of a chunk. A whole chunk is held in memory. */
-    private static final int CHUNK_BYTES = 1 << 16;
+    static final int CHUNK_BYTES = 1 << 16;
 
     private EncryptedBackup() {}
 
-    /** Returns whether the file starts with the first line of an encrypted backup. */
+    /** Returns whether the file starts with the first line of a backup that release 0.2 encrypted. */
     public static boolean isEncryptedBackup(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return EncryptionHeader.isStartOf(in.readNBytes(EncryptionHeader.FIRST_LINE.length()));
-        }
-    }
-
-    /**
-     * Encrypts a backup into a file with owner-only permissions. The file gets its final name after it has been synced,
-     * read back and decrypted.
-     *
-     * @param backup not modified
-     * @throws java.nio.file.FileAlreadyExistsException if {@code file} exists
-     */
-    public static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle throttle) throws IOException {
-        encrypt(backup, file, passphrase, throttle, EncryptionHeader.ITERATIONS);
-    }
-
-    static void encrypt(Path backup, Path file, Passphrase passphrase, Throttle throttle, int iterations)
-            throws IOException {
-        BackupFiles.requireNew(file);
-        requireFreeSpace(backup, file);
-        String salt = EncryptionHeader.newSalt();
-        EncryptionHeader.Secret secret = EncryptionHeader.secret(passphrase.text(), salt, iterations);
-        EncryptionHeader header =
-                new EncryptionHeader(BackupFiles.read(backup), Files.size(backup), iterations, salt, secret.check());
-        ChunkCipher cipher = header.cipher(secret);
-        Path unfinished = BackupFiles.temporaryPath(DataDirectory.checkedAbsolutePath(file));
-        try {
-            BackupFiles.createPrivate(unfinished);
-            try (InputStream in = Files.newInputStream(backup);
-                    FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                OutputStream out = Channels.newOutputStream(channel);
-                out.write(header.bytes());
-                byte[] chunk = in.readNBytes(CHUNK_BYTES);
-                while (chunk.length > 0) {
-                    byte[] next = in.readNBytes(CHUNK_BYTES);
-                    out.write(cipher.encrypt(chunk, next.length == 0));
-                    chunk = next;
-                    throttle.step();
-                }
-                channel.force(true);
-            }
-            var unused = BackupHeader.read(unfinished);
-            decrypt(unfinished, OutputStream.nullOutputStream(), written -> secret, throttle);
-            DurableFile.rename(unfinished, file);
-        } finally {
-            Files.deleteIfExists(unfinished);
         }
     }
 
@@ -99,7 +50,7 @@ public final class EncryptedBackup {
         try {
             BackupFiles.createPrivate(backup);
             try (OutputStream out = Files.newOutputStream(backup)) {
-                decrypt(file, out, header -> header.secret(passphrase), Throttle.none());
+                decrypt(file, out, passphrase, Throttle.none());
             }
             whole = true;
         } finally {
@@ -116,17 +67,14 @@ public final class EncryptedBackup {
      * @throws DamagedBackupException if the file is corrupt or truncated
      */
     public static void check(Path file, Passphrase passphrase, Throttle throttle) throws IOException {
-        decrypt(file, OutputStream.nullOutputStream(), header -> header.secret(passphrase), throttle);
+        decrypt(file, OutputStream.nullOutputStream(), passphrase, throttle);
     }
 
-    private interface Secrets {
-        EncryptionHeader.Secret of(EncryptionHeader header) throws WrongPassphraseException;
-    }
-
-    private static void decrypt(Path file, OutputStream out, Secrets secrets, Throttle throttle) throws IOException {
+    private static void decrypt(Path file, OutputStream out, Passphrase passphrase, Throttle throttle)
+            throws IOException {
         try (InputStream in = open(file)) {
             EncryptionHeader header = EncryptionHeader.read(in);
-            ChunkCipher cipher = header.cipher(secrets.of(header));
+            ChunkCipher cipher = header.cipher(header.secret(passphrase));
             int length = CHUNK_BYTES + ChunkCipher.TAG_BYTES;
             byte[] chunk = in.readNBytes(length);
             do {

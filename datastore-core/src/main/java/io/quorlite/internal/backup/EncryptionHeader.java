@@ -6,14 +6,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The plain-text header of an encrypted backup: lines with a name and a value, terminated by an empty line. It holds
+ * The plain-text header of a backup that release 0.2 encrypted: lines with a name and a value, terminated by an empty line. It holds
  * the backup's metadata and the key derivation parameters. PBKDF2 with HMAC-SHA-256 yields 64 bytes, of which the first
  * half is the key. The header stores the SHA-256 of the second half and the SHA-256 of its own lines, so that a wrong
  * passphrase can be distinguished from corruption.
@@ -26,8 +25,8 @@ import java.util.Map;
 record EncryptionHeader(Backup backup, long length, int iterations, String salt, String check) {
     static final String FIRST_LINE = "quorlite-backup encrypted 1\n";
 
-    /** The iteration count that OWASP recommends for PBKDF2 with HMAC-SHA-256. */
-    static final int ITERATIONS = 600_000;
+    /** The iteration count that release 0.2 used. */
+    private static final int ITERATIONS = 600_000;
 
     /**
      * The highest PBKDF2 iteration count accepted in a header, so that a corrupt count cannot make key derivation run
@@ -35,7 +34,6 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
      */
     private static final int ITERATIONS_MAX = 100 * ITERATIONS;
 
-    private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
 
     /** The key material derived from a passphrase. */
@@ -53,12 +51,6 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
         String check() {
             return HeaderLines.sha256(Arrays.copyOfRange(bytes, KEY_BYTES, bytes.length));
         }
-    }
-
-    static String newSalt() {
-        byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
-        return HexFormat.of().formatHex(salt);
     }
 
     /**
@@ -82,10 +74,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
         return new Secret(Passphrase.derive(passphrase, HexFormat.of().parseHex(salt), iterations));
     }
 
-    ChunkCipher cipher(Secret secret) throws WrongPassphraseException {
-        if (!secret.check().equals(check)) {
-            throw new WrongPassphraseException();
-        }
+    ChunkCipher cipher(Secret secret) {
         return new ChunkCipher(secret.key(), bytes());
     }
 

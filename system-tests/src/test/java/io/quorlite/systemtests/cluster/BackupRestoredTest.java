@@ -2,9 +2,10 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.agent.backup.format.PackedBackup;
+import io.quorlite.agent.backup.format.Packing;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
-import io.quorlite.internal.backup.EncryptedBackup;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.systemtests.fixture.AgentCluster;
@@ -108,7 +109,7 @@ class BackupRestoredTest {
 
         Path passphrase = Files.writeString(cluster.folder().resolve("passphrase"), "correct horse battery staple\n");
         Path encrypted = n1.directory().resolve("inside.db.enc");
-        EncryptedBackup.encrypt(backup, encrypted, Passphrase.in(passphrase), Throttle.none());
+        PackedBackup.write(backup, encrypted, new Packing(true, Passphrase.in(passphrase), null), Throttle.none());
         n1.ok("restore", encrypted.toString(), "--yes", "--passphrase-file", passphrase.toString());
 
         try (Stream<Path> files = Files.walk(

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Packing(boolean compress, @Nullable Passphrase passphrase, byte @Nullable [] clusterCa) {
-    public Packing {
+    // Not a compact constructor, whose array parameter would lose its @Nullable in the class file.
+    public Packing(boolean compress, @Nullable Passphrase passphrase, byte @Nullable [] clusterCa) {
         if (clusterCa != null && passphrase == null) {
             throw new IllegalArgumentException("only an encrypted backup can include the cluster's CA");
         }
@@ -21,6 +22,9 @@ public record Packing(boolean compress, @Nullable Passphrase passphrase, byte @N
             throw new IllegalArgumentException("the cluster's CA has " + clusterCa.length
                     + " bytes, but a backup can include 1 to " + PackedHeader.CA_BYTES_MAX);
         }
+        this.compress = compress;
+        this.passphrase = passphrase;
+        this.clusterCa = clusterCa;
     }
 
     /** Returns whether the backup is neither compressed nor encrypted. */
