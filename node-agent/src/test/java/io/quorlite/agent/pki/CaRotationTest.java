@@ -152,6 +152,38 @@ class CaRotationTest {
                 .allSatisfy(one -> assertThat(one.issuer()).isEqualTo(next.toString()));
     }
 
+    @Test
+    void externalCertificatesFollowTheRotation() throws Exception {
+        ExternalIssuer issuer = new ExternalIssuer(nodes.get(1).directory, records, now);
+        rotation.start(null, TestPki.CLUSTER, Duration.ofHours(1));
+        assertThat(issueExternal(issuer, "early").fromLeavingCa()).isTrue();
+
+        checkAll();
+        rotation.advance();
+        ExternalIssuer.Result late = issueExternal(issuer, "late");
+        assertThat(late.fromLeavingCa()).isFalse();
+        assertThat(late.trustedCas()).hasSize(2);
+        assertThat(externalStates()).containsExactlyInAnyOrder("early rotating", "late valid");
+
+        rotation.undo();
+        assertThat(externalStates()).containsExactlyInAnyOrder("early valid", "late rotating");
+        checkAll();
+        rotation.advance();
+        assertThat(externalStates()).containsExactlyInAnyOrder("early valid", "late untrusted");
+    }
+
+    private static ExternalIssuer.Result issueExternal(ExternalIssuer issuer, String name) throws Exception {
+        return issuer.issue(
+                LeafCertificates.newKeys().getPublic(), LeafIdentity.client(TestPki.CLUSTER, name), null, "here", null);
+    }
+
+    private List<String> externalStates() {
+        return new ExternalCertificates(records)
+                .all(now.instant()).stream()
+                        .map(one -> one.certificate().name() + " " + one.state().label())
+                        .toList();
+    }
+
     /** The member's next periodic check may be minutes away, and the rotation waits for it. */
     @Test
     void memberRetriesSoonAfterFailingToPublishCertificate() throws Exception {

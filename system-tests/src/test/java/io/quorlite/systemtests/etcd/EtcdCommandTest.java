@@ -72,6 +72,8 @@ class EtcdCommandTest {
                     .as("the file that k0s checks")
                     .exists();
             assertThat(http(metricsPort, "GET /readyz", "any")).startsWith("HTTP/1.1 200");
+            assertThat(http(metricsPort, "GET /metrics", "any"))
+                    .contains("etcd_server_has_leader", "quorlite_build_info");
             assertThat(http(metricsPort, "POST /v3/maintenance/status", "any")).startsWith("HTTP/1.1 404");
             assertThat(http(member.clientPort, "GET /health", "localhost:1")).startsWith("HTTP/1.1 200");
             assertThat(http(member.clientPort, "GET /health", "rebound.test")).startsWith("HTTP/1.1 421");

@@ -226,8 +226,9 @@ public final class MonitoringCommand extends GroupCommand {
                             + ".");
                 }
             } else {
-                out().println("These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
-                        + " panels for Quorlite's own metrics will have no data.");
+                out().println(
+                                "These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
+                                        + " panels for Quorlite's own metrics will have no data, unless you scrape a --listen-metrics port instead.");
             }
         }
     }

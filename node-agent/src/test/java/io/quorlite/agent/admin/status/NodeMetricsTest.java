@@ -143,10 +143,10 @@ class NodeMetricsTest {
 
     /** The metrics reveal the cluster's topology, as the status does. */
     @Test
-    void metricsRequireReadPermission() {
+    void metricsRequireMetricsPermission() {
         Routes.Match match = Objects.requireNonNull(routes.find("GET", "/metrics"));
 
-        assertThat(match.route().access()).isEqualTo(Access.READ);
+        assertThat(match.route().access()).isEqualTo(Access.METRICS);
     }
 
     @Test
