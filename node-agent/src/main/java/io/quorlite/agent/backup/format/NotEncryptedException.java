@@ -3,8 +3,7 @@ package io.quorlite.agent.backup.format;
 import java.io.IOException;
 
 /**
- * Thrown if the reader has a passphrase and a stream is not encrypted. Accepting the stream would let anyone who can
- * write to the backup target forge data without knowing the passphrase.
+ * Thrown if the reader has a passphrase and a stream is not encrypted. If the stream were accepted, write access to the backup target would be enough to forge data.
  */
 public final class NotEncryptedException extends IOException {
     private static final long serialVersionUID = 1;

@@ -8,19 +8,22 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.testing.Full;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests commands that are given an encrypted backup. */
+/** Tests commands that are given an encrypted or compressed backup. */
 @Timeout(180)
 @Full
 class DecryptedFileTest {
@@ -66,5 +69,39 @@ class DecryptedFileTest {
 
         assertThat(files).isDirectoryContaining(file -> file.equals(encrypted));
         assertThat(files.toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void namesTheUsersFileIfNestedArchivesHoldACorruptBackupOrAreTooDeep() throws Exception {
+        Path files = Files.createDirectory(folder.resolve("files"));
+        Path archive = files.resolve("archive");
+        byte[] content = "quorlite-backup encrypted 1\n".getBytes(StandardCharsets.UTF_8);
+        for (int layers = 1; layers <= 4; layers++) {
+            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(archive))) {
+                out.write(content);
+            }
+            content = Files.readAllBytes(archive);
+            err.getBuffer().setLength(0);
+
+            assertThat(verify(archive)).isEqualTo(11);
+            assertThat(err.toString())
+                    .contains(
+                            archive + " cannot be used", layers <= 3 ? "header is incomplete" : "more than 3 archives");
+            assertThat(files.toFile().list()).containsExactly("archive");
+        }
+    }
+
+    @Test
+    void closingATemporaryBackupDeletesItsTree() throws Exception {
+        Path directory = folder.resolve("rebuilt");
+        Path file = Files.createFile(
+                Files.createDirectories(directory.resolve("sql")).resolve("backup.db"));
+
+        try (DecryptedFile rebuilt = DecryptedFile.temporary(directory, file, new byte[] {1})) {
+            assertThat(rebuilt.file()).isEqualTo(file);
+            assertThat(rebuilt.clusterCa()).containsExactly(1);
+        }
+
+        assertThat(directory).doesNotExist();
     }
 }
