@@ -103,6 +103,11 @@ public final class InheritedClients {
                 null);
     }
 
+    /** Returns the serial number under which {@code certs status} lists the holder's grant. */
+    public static String grantSerial(LeafIdentity holder) {
+        return serial(holder.clusterId(), holder.role().label(), holder.name());
+    }
+
     private static String serial(long clusterId, String role, String name) {
         return GRANT + LeafIdentity.hex(clusterId) + "-" + role + "-" + name;
     }

@@ -45,6 +45,8 @@ class CaRestoredTest {
                     "stolen",
                     "--dir",
                     cluster.folder().resolve("stolen").toString());
+            Path issued = cluster.folder().resolve("app");
+            lost.ok("certs", "issue", "app", "--dir", issued.toString());
             lost.ok("certs", "revoke", "stolen", "--yes");
             lost.ok("backup", "create", "-f", backup.toString(), "--passphrase-file", passphrase, "--include-ca");
             lost.ok("certs", "renew"); // the backup does not know the renewed certificates
@@ -62,6 +64,17 @@ class CaRestoredTest {
                 Credentials stolen = credentials(cluster.folder().resolve("stolen"), CertificateRole.CLIENT);
                 assertThat(admits(node, Port.ETCD, stolen)).isFalse();
             }
+            restored.ok("certs", "issue", "--renew", "--dir", issued.toString());
+            assertThat(admits(restored, Port.ETCD, credentials(issued, CertificateRole.CLIENT)))
+                    .isTrue();
+            assertThat(restored.run(
+                                    "certs",
+                                    "issue",
+                                    "--renew",
+                                    "--dir",
+                                    cluster.folder().resolve("stolen").toString())
+                            .err())
+                    .contains("Cannot renew");
             Credentials oldClient = credentials(oldPki, CertificateRole.CLIENT);
             assertThat(admits(restored, Port.ETCD, oldClient)).isTrue();
             restored.ok("certs", "revoke", "etcd-client", "--yes");

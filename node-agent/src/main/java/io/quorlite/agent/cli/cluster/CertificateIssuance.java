@@ -12,6 +12,7 @@ import io.quorlite.agent.error.ExitCode;
 import io.quorlite.agent.http.Json;
 import io.quorlite.agent.pki.CertificateRequests;
 import io.quorlite.agent.pki.ExternalDirectory;
+import io.quorlite.agent.pki.InheritedClients;
 import io.quorlite.agent.pki.LeafCertificates;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.Pem;
@@ -83,13 +84,20 @@ final class CertificateIssuance {
                     "is missing, corrupt or not a " + directory.role().label() + " certificate of Quorlite");
         }
         String cluster = node.get("/v1/node", NodeStatus.class, timeout).clusterId();
-        if (!cluster.equals(LeafIdentity.hex(holder.clusterId()))) {
+        if (!cluster.equals(LeafIdentity.hex(holder.clusterId())) && !isInherited(holder)) {
             throw notRenewable("belongs to cluster " + LeafIdentity.hex(holder.clusterId())
                     + ", but the node belongs to cluster " + cluster);
         }
         return onlyIfDue && !isDue(old)
                 ? outcome(holder.name(), old, false, List.of())
                 : request(holder.name(), lifetime, serial(old));
+    }
+
+    /** Returns whether the node's cluster was restored with the CA of the holder's cluster, and admits the holder. */
+    private boolean isInherited(LeafIdentity holder) {
+        String grant = InheritedClients.grantSerial(holder);
+        return node.get("/v1/certs", CertificatesStatus.class, timeout).certificates().stream()
+                .anyMatch(one -> one.serial().equals(grant) && one.state().equals("valid"));
     }
 
     private AgentException notRenewable(String problem) {
