@@ -111,6 +111,11 @@ final class Sbom {
         JsonObject engine = library("SQLite", version, "blessing");
         engine.addProperty("cpe", "cpe:2.3:a:sqlite:sqlite:" + version + ":*:*:*:*:*:*:*");
         add(sqlite, engine);
+        JsonObject binding = named("zstd-jni");
+        String zstdVersion = text(binding, "version").replaceFirst("-\\d+$", "");
+        JsonObject zstd = library("Zstandard", zstdVersion, "BSD-3-Clause");
+        zstd.addProperty("cpe", "cpe:2.3:a:facebook:zstandard:" + zstdVersion + ":*:*:*:*:*:*:*");
+        add(binding, zstd);
     }
 
     private void within(String outer, String group, String name, String version, String license) {

@@ -137,7 +137,7 @@ class DebianPackageTest {
                 System.getProperty("java.home") + "/bin/jlink",
                 "--strip-debug",
                 "--add-modules=java.management,java.naming,java.net.http,java.sql,jdk.crypto.ec,jdk.httpserver,"
-                        + "jdk.management,jdk.unsupported",
+                        + "java.security.jgss,jdk.management,jdk.net,jdk.unsupported",
                 "--output=" + program + "/runtime");
         return program;
     }
