@@ -72,7 +72,7 @@ public final class ScheduledFiles {
 
     /**
      * Deletes all except the newest {@code keep} backups. Never deletes {@code verified}, the backup that was just
-     * verified, or a corrupt backup, which an operator who searches for a backup will want to see.
+     * verified, or a corrupt backup, which stays for the operator to examine.
      */
     void prune(int keep, String verified) throws IOException {
         List<Stored> stored = new ArrayList<>();
