@@ -66,7 +66,7 @@ final class ClusterRestore {
     }
 
     ExitCode run(boolean dryRun, RestoreOptions options) throws IOException, InterruptedException {
-        VerifiedFile backup = VerifiedFile.of(file);
+        VerifiedFile backup = VerifiedFile.of(file, source);
         String response = node.call(
                 "POST",
                 RestoreRoute.PLAN + RestoreRoute.query(options),

@@ -92,7 +92,7 @@ final class PartialRestoreSteps {
 
     private void plan(Path file, KeyPlan keys, DatabasePlan databases)
             throws IOException, SQLException, CompactedException {
-        VerifiedFile backup = VerifiedFile.of(file);
+        VerifiedFile backup = VerifiedFile.of(file, source);
         if (!EtcdSnapshot.isEtcdSnapshot(file)) {
             requireSameCluster(BackupFiles.read(file).clusterId());
         }
