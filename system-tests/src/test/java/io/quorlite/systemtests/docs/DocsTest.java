@@ -22,8 +22,14 @@ class DocsTest {
     private static final Path ETCD = ROOT.resolve("target/etcd/usr/bin");
 
     /** The pages that continue with the README's cluster. Each depends on the state that the previous page leaves. */
-    private static final List<String> LATER_PAGES =
-            List.of("recovery.md", "troubleshooting.md", "configuration.md", "backup.md", "sql.md", "sql-over-keys.md");
+    private static final List<String> LATER_PAGES = List.of(
+            "recovery.md",
+            "troubleshooting.md",
+            "configuration.md",
+            "backup.md",
+            "sql.md",
+            "sql-over-keys.md",
+            "partial-restore.md");
 
     @TempDir
     Path folder;
