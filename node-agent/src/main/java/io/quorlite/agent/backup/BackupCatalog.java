@@ -1,10 +1,10 @@
 package io.quorlite.agent.backup;
 
 import io.quorlite.agent.backup.format.PackedBackup;
-import io.quorlite.agent.backup.target.BackupTarget;
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
-import io.quorlite.agent.backup.target.BackupTargets;
-import io.quorlite.agent.backup.target.S3Settings;
+import io.quorlite.agent.backup.targets.BackupTarget;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.backup.Backup;

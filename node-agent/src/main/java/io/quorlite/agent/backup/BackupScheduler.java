@@ -7,7 +7,7 @@ import io.quorlite.agent.backup.BackupTiming.AgeTracker;
 import io.quorlite.agent.backup.BackupTiming.Elapsed;
 import io.quorlite.agent.backup.BackupTiming.Priority;
 import io.quorlite.agent.backup.format.Packing;
-import io.quorlite.agent.backup.target.BackupTargets;
+import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;

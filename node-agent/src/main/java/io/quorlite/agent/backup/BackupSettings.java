@@ -1,7 +1,7 @@
 package io.quorlite.agent.backup;
 
-import io.quorlite.agent.backup.target.BackupTargets;
-import io.quorlite.agent.backup.target.S3Settings;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;

@@ -1,7 +1,7 @@
 package io.quorlite.agent.backup;
 
 import io.quorlite.agent.backup.Retention.Stored;
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.internal.backup.BackupFiles;
 import java.io.IOException;
 import java.nio.file.Path;

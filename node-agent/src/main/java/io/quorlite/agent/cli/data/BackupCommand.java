@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import io.quorlite.agent.backup.BackupCatalog;
-import io.quorlite.agent.backup.target.BackupTargets;
+import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;

@@ -3,7 +3,7 @@ package io.quorlite.agent.cli.data;
 import io.quorlite.agent.backup.BackupCatalog;
 import io.quorlite.agent.backup.BackupCatalog.Entry;
 import io.quorlite.agent.backup.BackupSettings;
-import io.quorlite.agent.backup.target.BackupTargets;
+import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;

@@ -7,7 +7,7 @@ import io.quorlite.agent.backup.Retention;
 import io.quorlite.agent.backup.Retention.Stored;
 import io.quorlite.agent.backup.ScheduledFiles;
 import io.quorlite.agent.backup.format.PackedBackup;
-import io.quorlite.agent.backup.target.BackupTarget;
+import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;

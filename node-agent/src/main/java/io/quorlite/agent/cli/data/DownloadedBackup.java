@@ -1,10 +1,10 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.backup.target.BackupTarget;
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
-import io.quorlite.agent.backup.target.BackupTargets;
-import io.quorlite.agent.backup.target.S3Location;
-import io.quorlite.agent.backup.target.S3Settings;
+import io.quorlite.agent.backup.targets.BackupTarget;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Location;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.cli.data;
 
-import io.quorlite.agent.backup.target.BackupTargets;
-import io.quorlite.agent.backup.target.S3Location;
-import io.quorlite.agent.backup.target.S3Settings;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Location;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.backup.format.Packing;
 import io.quorlite.agent.backup.format.TestPacking;
-import io.quorlite.agent.backup.target.BackupTarget;
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
-import io.quorlite.agent.backup.target.BackupTargets;
-import io.quorlite.agent.backup.target.S3Settings;
+import io.quorlite.agent.backup.targets.BackupTarget;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.Datastore;

@@ -1,9 +1,9 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;

@@ -1,4 +1,4 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

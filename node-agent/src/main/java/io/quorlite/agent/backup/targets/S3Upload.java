@@ -1,4 +1,4 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;

@@ -1,6 +1,6 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.internal.storage.files.DurableFile;
 import java.io.IOException;
 import java.io.InputStream;

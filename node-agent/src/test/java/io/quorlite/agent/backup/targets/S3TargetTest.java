@@ -1,10 +1,10 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.quorlite.agent.backup.target.BackupTarget.StoredObject;
+import io.quorlite.agent.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.agent.error.ErrorTranslator;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.internal.support.DaemonThreads;

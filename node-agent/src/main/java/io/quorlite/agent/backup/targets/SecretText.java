@@ -1,4 +1,4 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
 import io.quorlite.agent.config.TextFile;
 import io.quorlite.agent.error.AgentException;

@@ -1,14 +1,14 @@
-package io.quorlite.agent.backup.target;
+package io.quorlite.agent.backup.targets;
 
-import static io.quorlite.agent.backup.target.ScriptedServer.EMPTY_LISTING;
-import static io.quorlite.agent.backup.target.ScriptedServer.error;
-import static io.quorlite.agent.backup.target.ScriptedServer.response;
+import static io.quorlite.agent.backup.targets.ScriptedServer.EMPTY_LISTING;
+import static io.quorlite.agent.backup.targets.ScriptedServer.error;
+import static io.quorlite.agent.backup.targets.ScriptedServer.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpHandler;
-import io.quorlite.agent.backup.target.ScriptedServer.Received;
+import io.quorlite.agent.backup.targets.ScriptedServer.Received;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Key;
 import io.quorlite.agent.error.ErrorTranslator;
