@@ -22,6 +22,7 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads and writes configuration files: YAML 1.2, nested by the dots of {@link Key#path}. */
@@ -73,6 +74,12 @@ public final class ConfigFiles {
         try {
             document = new Load(LoadSettings.builder().setLabel(file.toString()).build())
                     .loadFromString(BLANKS.matcher(TextFile.read(file)).replaceAll(" "));
+        } catch (MarkedYamlEngineException e) {
+            // the exception's own message quotes the line, which may hold a proxy's password
+            String place = e.getProblemMark()
+                    .map(mark -> " in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1))
+                    .orElse("");
+            throw new AgentException(ExitCode.USAGE, file + " is not valid YAML: " + e.getProblem() + place);
         } catch (YamlEngineException e) {
             throw new AgentException(ExitCode.USAGE, file + " is not valid YAML: " + e.getMessage());
         } catch (IOException e) {

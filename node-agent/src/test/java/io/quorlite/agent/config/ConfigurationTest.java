@@ -99,6 +99,11 @@ class ConfigurationTest {
 
         write("config.yaml", "name: [open");
         assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessageContaining("is not valid YAML");
+
+        write("config.yaml", "name: n1", "backup.s3.proxy: http://user:secret@proxy: 3128");
+        assertThatThrownBy(() -> load(Map.of(), Map.of()))
+                .hasMessageContaining("in line 2")
+                .hasMessageNotContaining("secret");
     }
 
     /** etcd's configuration files use its option names as keys. */
