@@ -8,6 +8,7 @@ import io.quorlite.backup.RestorePlan;
 import io.quorlite.backup.RestoreProgress;
 import io.quorlite.disk.DiskStatus;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.node.MemberEnvironment;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -159,6 +161,16 @@ public final class Datastore implements AutoCloseable {
     /** Returns the member's components, for tests. */
     MemberNode node() {
         return node;
+    }
+
+    /**
+     * Opens the feed of changes for the node agent's continuous backup. This method is not API, because it returns an internal type.
+     *
+     * @param millis the wall clock
+     * @hidden
+     */
+    public ChangeFeed openChangeFeed(LongSupplier millis) {
+        return node.openChangeFeed(millis);
     }
 
     /**

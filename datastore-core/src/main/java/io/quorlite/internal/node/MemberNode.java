@@ -4,6 +4,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.online.BackupParts;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.concurrent.SerialChanges;
@@ -32,6 +33,7 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.membership.StoredVersion;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
+import io.quorlite.internal.raft.RaftReplication;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.MemberSettings;
@@ -438,6 +440,20 @@ public final class MemberNode implements AutoCloseable {
 
     public BackupParts backups() {
         return backups;
+    }
+
+    /** Opens the feed of changes for a continuous backup. The member must run on a real Raft log. */
+    public ChangeFeed openChangeFeed(LongSupplier millis) {
+        return new ChangeFeed(
+                ((RaftReplication) replication()).committedLog(),
+                state,
+                file -> {
+                    backups.calls().requireSpace(file);
+                    return replica.copyTo(file).appliedIndex();
+                },
+                directory,
+                replica::appliedListener,
+                millis);
     }
 
     public SqlParts sql() {

@@ -92,6 +92,7 @@ public final class StoreReplica implements Replica {
     private final StoreSnapshots snapshots;
     private final Consumer<Throwable> fatal;
     private volatile @Nullable Thread applying;
+    private volatile @Nullable Runnable appliedListener;
 
     /**
      * @param name this member's name, for log messages
@@ -157,6 +158,11 @@ public final class StoreReplica implements Replica {
         sql.logBegins(index);
     }
 
+    /** Sets the task that runs after each applied batch, before its callers are notified; null removes the task. */
+    void appliedListener(@Nullable Runnable listener) {
+        appliedListener = listener;
+    }
+
     public ApplyMetrics metrics() {
         return metrics;
     }
@@ -207,6 +213,10 @@ public final class StoreReplica implements Replica {
             sql.applied(batch);
             if (batch.restoresBackup()) {
                 load();
+            }
+            Runnable listener = appliedListener;
+            if (listener != null) {
+                listener.run();
             }
             applied.advance(batch.lastIndex(), batch.lastTerm());
             if (batch.changesSystemRecords()) {

@@ -111,7 +111,9 @@ final class RaftMember {
             @Nullable SnapshotMeta record,
             MemberRegistry registry,
             @Nullable PeerTransport transport,
-            Configuration initial) {
+            Configuration initial,
+            CommittedLog committed) {
+        committed.opened(log);
         this.config = config;
         this.replica = replica;
         this.failures = failures;
@@ -165,6 +167,7 @@ final class RaftMember {
                 snapshotWorker,
                 new LogRetention(
                         (index, away) -> progress.anyBehind(membership.members(), index, away),
+                        committed::isNeeded,
                         () -> SnapshotStagingFile.freeBytes(config.directory()),
                         System::nanoTime),
                 config);

@@ -69,6 +69,7 @@ public final class RaftReplication implements Replication {
     private final RaftConfig config;
     private final PeerTransportConfig transportConfig;
     private final RaftEnvironment environment;
+    private final CommittedLog committed = new CommittedLog();
     private volatile @Nullable RaftMember member;
     private @Nullable Replica replica;
     private boolean closed;
@@ -159,7 +160,8 @@ public final class RaftReplication implements Replication {
                     record,
                     registry,
                     transport,
-                    initialConfiguration());
+                    initialConfiguration(),
+                    committed);
             starting.start(environment.timers());
             opened = true;
             return starting;
@@ -396,6 +398,11 @@ public final class RaftReplication implements Replication {
         running.close();
         meanwhile.run();
         member = begin(currentReplica);
+    }
+
+    /** Returns read access to the log, which stays valid across a {@link #restart}. */
+    public CommittedLog committedLog() {
+        return committed;
     }
 
     @Override

@@ -180,7 +180,7 @@ final class ReplicaStateMachine implements StateMachine {
         }
     }
 
-    private static byte[] bytes(ByteBuffer data) {
+    static byte[] bytes(ByteBuffer data) {
         if (data.hasArray()
                 && data.arrayOffset() == 0
                 && data.position() == 0

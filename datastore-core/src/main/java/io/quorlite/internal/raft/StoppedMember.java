@@ -94,13 +94,9 @@ public final class StoppedMember {
                 if (entry == null) {
                     throw new IOException("the Raft log in " + directory + " has no entry at index " + each);
                 }
-                ByteBuffer data = entry.getData();
-                if (entry.getType() == EntryType.ENTRY_TYPE_DATA && data != null && data.hasRemaining()) {
-                    byte[] bytes = new byte[data.remaining()];
-                    data.duplicate().get(bytes);
-                    if (!MemberRegistry.isEntry(bytes)) {
-                        reader.read(each, entry.getId().getTerm(), bytes);
-                    }
+                byte[] commands = CommittedLog.commands(entry);
+                if (commands.length > 0) {
+                    reader.read(each, entry.getId().getTerm(), commands);
                 }
             }
         }

@@ -155,7 +155,7 @@ public final class BackupCalls {
     }
 
     /** Rejects the backup if it would leave too little disk space for clients' writes. */
-    private void requireSpace(Path file) throws IOException {
+    public void requireSpace(Path file) throws IOException {
         DatabaseSize size = state.size();
         Path target = Objects.requireNonNull(file.toAbsolutePath().getParent());
         boolean sameFileSystem = Files.getFileStore(target).equals(Files.getFileStore(directory.staging()));

@@ -33,17 +33,7 @@ public final class OfflineApplier implements AutoCloseable {
      */
     public OfflineApplier(Path directory, Map<Long, Long> expectedCounts, long index) throws IOException {
         this.expectedCounts = expectedCounts;
-        databases = new SqlDatabases(
-                directory,
-                new Environment(
-                        (group, term, lost) -> lost.run(),
-                        1,
-                        1,
-                        () -> 0,
-                        () -> 0,
-                        () -> null,
-                        Runnable::run,
-                        failure::set));
+        databases = new SqlDatabases(directory, Environment.offline(failure::set));
         completeIndex = databases.begin(expectedCounts, Set.of(), index);
     }
 

@@ -73,6 +73,12 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             ApplySpace applySpace,
             BooleanSupplier replicatesPages,
             SqlExtensions extensions) {
+        /** Returns an environment without clients, in which log entries are applied on the calling thread. */
+        public static Environment offline(Consumer<Throwable> fatal) {
+            return new Environment(
+                    (group, term, lost) -> lost.run(), 1, 1, () -> 0, () -> 0, () -> null, Runnable::run, fatal);
+        }
+
         /** Creates an environment with unlimited disk space, page replication and no extensions. */
         public Environment(
                 CommitGroupLog log,

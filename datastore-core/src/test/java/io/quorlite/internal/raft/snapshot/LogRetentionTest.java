@@ -9,10 +9,11 @@ class LogRetentionTest {
 
     private boolean needed = true;
     private boolean onlyAway;
+    private boolean backupNeeds;
     private long free = Long.MAX_VALUE;
     private long now = -5;
-    private final LogRetention hold =
-            new LogRetention((index, away) -> needed && (away || !onlyAway), () -> free, () -> now);
+    private final LogRetention hold = new LogRetention(
+            (index, away) -> needed && (away || !onlyAway), index -> backupNeeds, () -> free, () -> now);
 
     private boolean holds(long entries, long bytes) {
         return hold.shouldRetain(RECORD, entries, bytes, false);
@@ -23,6 +24,18 @@ class LogRetentionTest {
         assertThat(holds(20_000, 100)).isTrue();
         needed = false;
         assertThat(holds(20_000, 100)).isFalse();
+    }
+
+    @Test
+    void retainsEntriesForContinuousBackupWithinLowerLimits() {
+        needed = false;
+        backupNeeds = true;
+        assertThat(holds(1, LogRetention.BACKUP_BYTES_MAX - 1)).isTrue();
+        assertThat(holds(1, LogRetention.BACKUP_BYTES_MAX)).isFalse();
+        assertThat(holds(LogRetention.ENTRIES_MAX, 1)).isFalse();
+        free = 800;
+        assertThat(holds(1, 100)).isTrue();
+        assertThat(holds(1, 101)).isFalse();
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.quorlite.internal.backup.changes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The times at which a member applied its recent log entries, which carry no time themselves. Never empty. Thread-safe. */
+final class AppliedMarks {
+    /** The precision of an entry's time. It divides a second, so a restore to a whole second is exact. */
+    static final long SLOT_MILLIS = 100;
+
+    /** The maximum number of marks. Beyond it every second mark is dropped, and older entries get less precise times. */
+    static final int MARKS_MAX = 16_384;
+
+    private final TreeMap<Long, AppliedMark> marks = new TreeMap<>(); // by log index
+
+    /** Creates the marks of a member whose entries up to {@code first} were applied at an unknown earlier time. */
+    AppliedMarks(AppliedMark first) {
+        marks.put(first.index(), first);
+    }
+
+    synchronized void add(AppliedMark mark) {
+        AppliedMark newest = newest();
+        if (mark.index() <= newest.index()) {
+            return;
+        }
+        if (Math.floorDiv(mark.millis() - 1, SLOT_MILLIS) == Math.floorDiv(newest.millis() - 1, SLOT_MILLIS)) {
+            marks.remove(newest.index());
+        }
+        if (marks.size() == MARKS_MAX) {
+            List<Long> indexes = new ArrayList<>(marks.keySet());
+            for (int i = 0; i < indexes.size(); i += 2) {
+                marks.remove(indexes.get(i));
+            }
+        }
+        marks.put(mark.index(), mark);
+    }
+
+    synchronized AppliedMark newest() {
+        return marks.lastEntry().getValue();
+    }
+
+    /** Returns the newest mark after {@code index} that passes the test, or null if there is none. */
+    @Nullable AppliedMark newestAfter(long index, Predicate<AppliedMark> test) {
+        AppliedMark mark = newest();
+        while (mark != null && mark.index() > index) {
+            if (test.test(mark)) {
+                return mark;
+            }
+            mark = before(mark.index());
+        }
+        return null;
+    }
+
+    private synchronized @Nullable AppliedMark before(long index) {
+        var entry = marks.lowerEntry(index);
+        return entry == null ? null : entry.getValue();
+    }
+
+    /** Returns the first mark at or after {@code index}, which must not exceed the index of the newest mark. */
+    synchronized AppliedMark covering(long index) {
+        return marks.tailMap(index, true).firstEntry().getValue();
+    }
+
+    /** Drops the marks up to {@code index}, except the newest. */
+    synchronized void forgetUpTo(long index) {
+        marks.headMap(Math.min(index, marks.lastKey() - 1), true).clear();
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorlite.internal.backup.changes;
+
+import io.quorlite.auth.AuthState;
+import io.quorlite.internal.command.Command;
+import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.system.DatabaseRecord;
+import io.quorlite.replication.CommittedEntry;
+
+/** Separates the log entries that can change the content of a backup from the cluster's own upkeep. */
+final class ClientChanges {
+    private ClientChanges() {}
+
+    /** Returns whether an entry can change keys, leases, users, roles or SQL databases. */
+    static boolean areIn(CommittedEntry entry) {
+        return entry.data().length > 0
+                && CommandCodec.decode(entry.data()).stream().anyMatch(proposal -> isChange(proposal.command()));
+    }
+
+    private static boolean isChange(Command command) {
+        if (command instanceof Command.InTerm bound) {
+            return isChange(bound.command());
+        }
+        if (command instanceof Command.SystemWrite write) {
+            return write.txn().changes().stream()
+                    .anyMatch(change ->
+                            AuthState.isOneOf(change.name()) || change.name().startsWith(DatabaseRecord.PREFIX));
+        }
+        // a restore ends all logins, and restarts every lease with its full TTL
+        return !(command instanceof Command.Login || command instanceof Command.LeaseCheckpoint);
+    }
+}
