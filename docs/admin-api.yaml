@@ -12,6 +12,7 @@ info:
     `x-access` states who may call an operation:
 
     - `anyone`: no certificate is needed.
+    - `metrics`: like `read`, and also a caller with a metrics-only certificate.
     - `read` and `operate`: a caller on the Unix socket, or with an admin or node certificate. Both levels admit the
       same callers. A client certificate is not accepted.
 
@@ -132,7 +133,7 @@ paths:
       operationId: getMetrics
       tags: [Status]
       summary: Get the Prometheus metrics
-      x-access: read
+      x-access: metrics
       responses:
         '200':
           description: The metrics of the etcd port, followed by the node's own.
@@ -715,6 +716,27 @@ paths:
           description: '`BACKUP_UNDER_WAY`: too many backups are in progress.'
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/backups/ca:
+    post:
+      operationId: exportClusterCa
+      tags: [Backup and restore]
+      summary: Export the cluster's CA, with its unencrypted private key, for an encrypted backup
+      description: Only for local callers and admin certificates; a node certificate is rejected. The node logs each export.
+      x-access: operate
+      responses:
+        '200':
+          description: The CA, in a format that only `restore` reads.
+          content:
+            application/json:
+              schema: {type: object}
+        '400':
+          $ref: '#/components/responses/Error'
+          description: '`NO_CLUSTER_CA`: the node runs without TLS, or with certificates from files.'
+        '409':
+          $ref: '#/components/responses/Error'
+          description: '`CA_UNAVAILABLE`: the node cannot decrypt the private key of a CA yet.'
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/backups/schedule:
     get:
       operationId: getBackupSchedule
@@ -823,6 +845,77 @@ paths:
               schema: {$ref: '#/components/schemas/RestorePlan'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/restore/keys:
+    post:
+      operationId: restoreKeys
+      tags: [Backup and restore]
+      summary: Write the keys of a partial restore
+      description: Runs each write as a transaction of its own, in order. The request needs a `Content-Length` of at most 16 MiB. It can
+        be repeated, because a key that already has the requested state counts as written.
+      x-access: operate
+      x-internal: true
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [writes]
+              properties:
+                writes:
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required: [change, key]
+                    properties:
+                      change: {type: string, enum: [put, delete]}
+                      key: {type: string}
+                      modRevision:
+                        $ref: '#/components/schemas/Int64Input'
+                        description: The revision that the key must still have; 0 if the key must not exist.
+                      value: {type: string, description: The value of a put in Base64.}
+                      lease: {$ref: '#/components/schemas/Int64Input'}
+                      leaseTtlSeconds:
+                        $ref: '#/components/schemas/Int64Input'
+                        description: The TTL with which the lease is granted if it does not exist.
+      responses:
+        '200':
+          description: The indexes of the writes that had no effect.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [conflicts, tooLarge]
+                properties:
+                  conflicts: {type: array, items: {type: integer}}
+                  tooLarge: {type: array, items: {type: integer}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/restore/leases:
+    get:
+      operationId: getLeaseTtls
+      tags: [Backup and restore]
+      summary: Get the granted TTLs of leases
+      x-access: operate
+      x-internal: true
+      parameters:
+        - name: id
+          in: query
+          description: A lease ID in decimal. Repeatable.
+          schema: {type: array, maxItems: 1000, items: {type: string}}
+      responses:
+        '200':
+          description: One TTL for each ID; 0 if that lease does not exist.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ttlSeconds]
+                properties:
+                  ttlSeconds: {type: array, items: {$ref: '#/components/schemas/Int64'}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/tokens:
     get:
       operationId: listTokens
@@ -926,6 +1019,25 @@ paths:
           description: '`PLAIN_TEXT`: the node runs without TLS.'
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/certs/issue:
+    post:
+      operationId: issueCertificate
+      tags: [Certificates]
+      summary: Issue a client, metrics-only or admin certificate
+      x-access: operate
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/IssueRequest'}
+      responses:
+        '200':
+          description: The new certificate.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NewCertificate'}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/certs/renew:
     post:
       operationId: renewCertificates
@@ -988,7 +1100,7 @@ paths:
         - name: name
           in: path
           required: true
-          description: The name or ID of a current or former member, or the name of a client or admin.
+          description: The name or ID of a current or former member, the name of a client or admin, or one certificate's serial number.
           schema: {type: string}
         - $ref: '#/components/parameters/Force'
       responses:
@@ -1424,6 +1536,7 @@ components:
           $ref: '#/components/schemas/SqlQuota'
           description: Absent if there is no SQL quota.
         indexMemory: {$ref: '#/components/schemas/IndexMemory'}
+        fsyncs: {$ref: '#/components/schemas/Fsyncs'}
     Addresses:
       description: The addresses that a node serves on.
       type: object
@@ -1461,6 +1574,17 @@ components:
           description: The free-space level.
         freeBytes: {$ref: '#/components/schemas/Int64'}
         totalBytes: {$ref: '#/components/schemas/Int64'}
+    Fsyncs:
+      description: A node's fsyncs of the Raft log in the last ten minutes, or since it started.
+      type: object
+      required: [windowSeconds, total, slow, slowMillis]
+      properties:
+        windowSeconds: {type: integer}
+        total: {type: integer}
+        slow:
+          type: integer
+          description: The number that took longer than `slowMillis`.
+        slowMillis: {type: integer}
     DatabaseStatus:
       description: The status of one SQL database on one node.
       type: object
@@ -1548,6 +1672,9 @@ components:
         sqlRoom:
           $ref: '#/components/schemas/SqlQuota'
           description: Absent if there is no SQL quota.
+        continuousBackup:
+          $ref: '#/components/schemas/ContinuousStatus'
+          description: Absent if the continuous backup is off.
     Quorum:
       description: The voter counts.
       type: object
@@ -1597,6 +1724,8 @@ components:
         certNotAfter: {type: string, format: date-time}
         failureDomain: {type: string}
         weight: {type: integer, format: int32}
+        disk: {$ref: '#/components/schemas/Disk'}
+        fsyncs: {$ref: '#/components/schemas/Fsyncs'}
         draining: {type: boolean}
         copying:
           type: boolean
@@ -1643,6 +1772,34 @@ components:
         failure:
           type: string
           description: Why the latest attempt failed, and on which node.
+    ContinuousStatus:
+      description: The status of the continuous backup.
+      type: object
+      required: [target, node, revision, pendingSeconds]
+      properties:
+        target:
+          type: string
+          description: The directory or S3 prefix.
+        node:
+          type: string
+          description: The name of the node that uploads.
+        earliest:
+          type: string
+          format: date-time
+          description: The earliest time that can be restored. Absent before the first base backup.
+        latest:
+          type: string
+          format: date-time
+          description: The time of the newest change that can be restored. Absent before the first base backup.
+        revision:
+          $ref: '#/components/schemas/Int64'
+          description: The revision at the time `latest`.
+        pendingSeconds:
+          $ref: '#/components/schemas/Int64'
+          description: The age of the oldest change whose upload is overdue, or 0.
+        failure:
+          type: string
+          description: Why the latest upload failed. Absent if it succeeded.
     MemberList:
       description: The members of the cluster.
       type: object
@@ -2018,7 +2175,7 @@ components:
           description: Whether automatic backups are enabled on the responding node.
         hereDirectory:
           type: string
-          description: The responding node's backup directory.
+          description: The responding node's backup directory or S3 URL.
         status: {$ref: '#/components/schemas/BackupStatus'}
     BackupScheduleRequest:
       description: A change to the backup schedule. An absent field keeps its value.
@@ -2287,7 +2444,46 @@ components:
           description: The node that owns or stores the certificate.
         serial: {type: string}
         notAfter: {type: string, format: date-time}
-        state: {type: string, enum: [valid, revoked]}
+        state:
+          type: string
+          enum: [valid, revoked, expiring, expired, rotating, untrusted, replaced]
+          description: Only a certificate with a `location` has a state other than `valid` or `revoked`.
+        location:
+          type: string
+          description: The host and directory that `certs issue` wrote the certificate to. Absent for other certificates.
+    IssueRequest:
+      description: A request for a certificate.
+      type: object
+      required: [role, name, certificateRequest]
+      properties:
+        role: {type: string, enum: [client, metrics, admin]}
+        name: {type: string}
+        certificateRequest:
+          type: string
+          description: A PKCS#10 request for a 256-bit EC key, as Base64-encoded DER. Only its key is used.
+        lifetimeSeconds:
+          $ref: '#/components/schemas/Int64Input'
+          description: 10 seconds to 3,650 days. Defaults to the lifetime of the replaced certificate, or else 365 days.
+        location:
+          type: string
+          description: Where the key is stored, for display.
+        replaces:
+          type: string
+          description: The serial number of the certificate that this one renews.
+    NewCertificate:
+      description: A new certificate.
+      type: object
+      required: [certificate, authorities, warnings]
+      properties:
+        certificate:
+          type: string
+          description: The certificate, then its CA's, in PEM.
+        authorities:
+          type: string
+          description: The CAs to trust, in PEM.
+        warnings:
+          type: array
+          items: {type: string}
     Rotation:
       description: A CA rotation in progress.
       type: object
@@ -2338,7 +2534,10 @@ components:
       properties:
         revoked:
           type: string
-          description: The name in the request.
+          description: The name in the request, or the holder's name if the request gave a serial number.
+        serial:
+          type: string
+          description: The serial number, if the request gave one or at least its first 12 digits.
         member:
           type: boolean
           description: True if a current member was revoked, and absent otherwise.

@@ -18,6 +18,9 @@ import io.quorlite.agent.admin.status.LocalNode;
 import io.quorlite.agent.admin.status.StatusSource;
 import io.quorlite.agent.backup.BackupScheduler;
 import io.quorlite.agent.backup.BackupSettings;
+import io.quorlite.agent.backup.continuous.ContinuousBackup;
+import io.quorlite.agent.backup.continuous.ContinuousSettings;
+import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.DataFolder;
 import io.quorlite.agent.config.Key;
@@ -37,6 +40,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -44,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,6 +125,12 @@ final class Node implements AutoCloseable {
         if (security != null) {
             register(components, security).begin(store);
         }
+        // registered before the client ports, so that it stops after them and uploads the last writes
+        ContinuousBackup continuous = register(
+                components,
+                new ContinuousBackup(
+                        store, settings.name(), folder.staging(), () -> Security.exportCa(security, store)));
+        continuous.settings(ContinuousSettings.of(configuration, settings.dataDirectory()));
         LocalNode local = local(settings, store, security, frontEnd);
         StatusSource status =
                 register(components, new StatusSource(local, frontEnd == null ? null : frontEnd::statusOf));
@@ -151,7 +162,7 @@ final class Node implements AutoCloseable {
         RunningConfiguration running = new RunningConfiguration(
                 configuration,
                 reloader,
-                reloadableSettings(store, security, backupScheduler, compaction, settings.dataDirectory()));
+                reloadableSettings(store, security, backupScheduler, continuous, compaction, settings.dataDirectory()));
         BackupScheduleRoute schedule = new BackupScheduleRoute(store.system(), backupScheduler::settings);
         ActivityLog activity = register(
                 components, ActivityLog.start(settings.name(), store, server.calls(), certificates(store, security)));
@@ -199,6 +210,7 @@ final class Node implements AutoCloseable {
             Datastore store,
             @Nullable Security security,
             BackupScheduler backupScheduler,
+            ContinuousBackup continuous,
             AutoCompaction compaction,
             Path dataDirectory) {
         Map<Key, Consumer<Configuration>> changeable = new EnumMap<>(Key.class);
@@ -212,9 +224,13 @@ final class Node implements AutoCloseable {
         for (Key key : HistoryRetention.KEYS) {
             changeable.put(key, settings -> compaction.retention(HistoryRetention.of(settings)));
         }
-        for (Key key : BackupSettings.KEYS) {
-            changeable.put(key, settings -> backupScheduler.settings(BackupSettings.of(settings, dataDirectory)));
-        }
+        Consumer<Configuration> backups = settings -> {
+            backupScheduler.settings(BackupSettings.of(settings, dataDirectory));
+            continuous.settings(ContinuousSettings.of(settings, dataDirectory));
+        };
+        Stream.of(BackupSettings.KEYS, ContinuousSettings.KEYS, S3Settings.KEYS)
+                .flatMap(List::stream)
+                .forEach(key -> changeable.put(key, backups));
         return changeable;
     }
 

@@ -1,6 +1,7 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.backup.BackupSettings;
+import io.quorlite.agent.backup.continuous.ContinuousSettings;
 import io.quorlite.agent.config.Addresses;
 import io.quorlite.agent.config.Addresses.NamedPeer;
 import io.quorlite.agent.config.Configuration;
@@ -116,7 +117,9 @@ public record NodeSettings(
         config.isLogStructured();
         TraceSettings.of(config);
         HistoryRetention.of(config);
-        var unused = BackupSettings.of(config, dataDirectory); // called only for validation
+        // called only for validation
+        var unusedScheduled = BackupSettings.of(config, dataDirectory);
+        var unusedContinuous = ContinuousSettings.of(config, dataDirectory);
         boolean secured = config.isSecured();
         String name = config.text(Key.NAME, () -> "default");
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);

@@ -53,6 +53,26 @@ groups:
           summary: 'The latest automatic backup of cluster {{ $labels.cluster }} failed.'
           description: 'Find the cause: node-agent status. Meanwhile, create a backup manually: node-agent backup create.'
 
+      - alert: QuorliteContinuousBackupFails
+        expr: max by (job, cluster) (quorlite_continuous_backup_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The continuous backup of cluster {{ $labels.cluster }} fails.'
+          description: 'Find the cause: node-agent status. The nodes keep the changes for a limited time, and upload them when the target works again.'
+
+      # The second condition also fires if no node uploads any more.
+      - alert: QuorliteContinuousBackupLags
+        expr: |
+          max by (job, cluster) (quorlite_continuous_backup_pending_seconds) > 60
+            or max by (job, cluster) (etcd_debugging_mvcc_current_revision offset 5m)
+              > max by (job, cluster) (quorlite_continuous_backup_revision)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The continuous backup of cluster {{ $labels.cluster }} lacks the changes of the last minutes.'
+          description: 'Find the cause: node-agent status. Meanwhile, create a backup manually: node-agent backup create.'
+
       - alert: QuorliteBackupTooOld
         expr: |
           max by (job, cluster) (time() - quorlite_backup_last_success_timestamp_seconds)

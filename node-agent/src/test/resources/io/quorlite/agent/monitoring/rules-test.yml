@@ -23,6 +23,10 @@ tests:
       - {series: 'quorlite_certificate_not_after_timestamp_seconds{job="etcd-c", cluster="c", instance="n1", certificate="node"}', values: '10000000x180'}
       - {series: 'quorlite_certificate_not_after_timestamp_seconds{job="etcd-c", cluster="c", instance="n1", certificate="authority"}', values: '10000000x180'}
       - {series: 'quorlite_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '12x180'}
+      - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90+100x180'}
+      - {series: 'etcd_debugging_mvcc_current_revision{job="etcd-c", cluster="c", instance="n1"}', values: '100+100x180'}
       - {series: 'quorlite_backup_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
       - {series: 'quorlite_backup_last_success_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '3000x180'}
       - {series: 'quorlite_disk_room{job="etcd-c", cluster="c", instance="n1", room="enough"}', values: '1x180'}
@@ -69,6 +73,10 @@ tests:
       - {series: 'quorlite_certificate_not_after_timestamp_seconds{job="etcd-c", cluster="c", instance="n1", certificate="node"}', values: '874800x180'}
       - {series: 'quorlite_certificate_not_after_timestamp_seconds{job="etcd-c", cluster="c", instance="n1", certificate="authority"}', values: '874800x180'}
       - {series: 'quorlite_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
+      - {series: 'quorlite_continuous_backup_failing{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
+      - {series: 'quorlite_continuous_backup_pending_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '0x180'}
+      - {series: 'quorlite_continuous_backup_revision{job="etcd-c", cluster="c", instance="n1"}', values: '90x180'}
+      - {series: 'etcd_debugging_mvcc_current_revision{job="etcd-c", cluster="c", instance="n1"}', values: '100+100x180'}
       - {series: 'quorlite_backup_interval_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '600x180'}
       - {series: 'quorlite_backup_last_success_timestamp_seconds{job="etcd-c", cluster="c", instance="n1"}', values: '1500x180'}
       - {series: 'quorlite_data_damaged{job="etcd-c", cluster="c", instance="n1"}', values: '1x180'}
@@ -89,6 +97,8 @@ tests:
           - {labels: '{alertname="QuorliteNodeRestarts"}', value: 1}
           - {labels: '{alertname="QuorliteBackupFails"}', value: 1}
           - {labels: '{alertname="QuorliteBackupTooOld"}', value: 1}
+          - {labels: '{alertname="QuorliteContinuousBackupFails"}', value: 1}
+          - {labels: '{alertname="QuorliteContinuousBackupLags"}', value: 1}
           - {labels: '{alertname="QuorliteCertificateEndsSoon"}', value: 1}
           - {labels: '{alertname="QuorliteAuthorityEndsSoon"}', value: 1}
           - {labels: '{alertname="QuorliteDataDamaged"}', value: 1}

@@ -1,6 +1,7 @@
 package io.quorlite.agent.admin.api;
 
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.members.Release;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterVersion the version that all members support, such as {@code 0.2}; null if the node runs 0.1, which
  *     implies cluster version 0.1
  * @param sqlRoom the usage of the SQL storage quota on the leader, or null if there is no quota
+ * @param continuousBackup the state of the continuous backup, or null if it is off
  */
 public record ClusterStatus(
         String apiVersion,
@@ -41,7 +43,8 @@ public record ClusterStatus(
         @Nullable String degraded,
         @Nullable List<DatabaseSummary> databases,
         @Nullable String clusterVersion,
-        @Nullable SqlQuotaUsage sqlRoom) {
+        @Nullable SqlQuotaUsage sqlRoom,
+        @Nullable ContinuousStatus continuousBackup) {
     public static final String KIND = "ClusterStatus";
     public static final String NO_LEADER = "No leader";
 
@@ -89,7 +92,8 @@ public record ClusterStatus(
                 degraded,
                 databases,
                 version.toString(),
-                sqlRoom);
+                sqlRoom,
+                continuousBackup);
     }
 
     /** Returns a copy of this status with additional warnings. */
@@ -115,7 +119,33 @@ public record ClusterStatus(
                 degraded,
                 databases,
                 clusterVersion,
-                sqlRoom);
+                sqlRoom,
+                continuousBackup);
+    }
+
+    /** Returns a copy of this status with the state of the continuous backup, which is null if that backup is off. */
+    public ClusterStatus withContinuousBackup(@Nullable ContinuousStatus continuous) {
+        return new ClusterStatus(
+                apiVersion,
+                kind,
+                clusterId,
+                ha,
+                faultTolerance,
+                quorum,
+                leader,
+                term,
+                revision,
+                dbSizeBytes,
+                quotaBytes,
+                members,
+                alarms,
+                warnings,
+                backup,
+                degraded,
+                databases,
+                clusterVersion,
+                sqlRoom,
+                continuous);
     }
 
     private static boolean isLater(@Nullable String binaryVersion, Release cluster) {

@@ -1,13 +1,21 @@
 package io.quorlite.agent.admin.status;
 
+import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.ClusterStatus.Warning;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.config.DurationText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Builds the status warnings for failed or overdue automatic backups. Does no I/O. */
+/** Builds the status warnings for failed or overdue scheduled and continuous backups. Does no I/O. */
 final class BackupWarnings {
     private static final String SEE = " See: node-agent backup schedule";
+
+    private static final String CONTINUOUS_BEHIND = "W-CONTINUOUS-BEHIND";
+    private static final long PENDING_SECONDS_MAX = 15;
 
     private BackupWarnings() {}
 
@@ -21,6 +29,35 @@ final class BackupWarnings {
             all.add(new Warning("W-BACKUP-OLD", "the automatic backup is overdue. " + newest(backup) + SEE));
         }
         return all;
+    }
+
+    /** Returns {@code status} with the state of the continuous backup, and with a warning if that backup fails or lags. */
+    static ClusterStatus withContinuous(ClusterStatus status, @Nullable ContinuousStatus backup) {
+        Warning warning = backup == null ? null : continuousWarning(status, backup);
+        return status.withContinuousBackup(backup).withWarnings(warning == null ? List.of() : List.of(warning));
+    }
+
+    private static @Nullable Warning continuousWarning(ClusterStatus status, ContinuousStatus backup) {
+        if (backup.failure() != null) {
+            return new Warning(
+                    "W-CONTINUOUS-FAILED",
+                    "the continuous backup failed on " + backup.node() + ": " + backup.failure() + ".");
+        }
+        if (backup.pendingSeconds() >= PENDING_SECONDS_MAX) {
+            return new Warning(
+                    CONTINUOUS_BEHIND,
+                    "the continuous backup lags by " + DurationText.format(Duration.ofSeconds(backup.pendingSeconds()))
+                            + ". Check the connection from " + backup.node() + " to " + backup.target());
+        }
+        boolean uploaderRuns = status.members().stream()
+                .anyMatch(member ->
+                        member.name().equals(backup.node()) && !member.state().equals("down"));
+        return uploaderRuns || status.revision() <= backup.revision()
+                ? null
+                : new Warning(
+                        CONTINUOUS_BEHIND,
+                        "no node has taken over the continuous backup from " + backup.node()
+                                + ". If this warning stays, set backup.continuous.target on every node");
     }
 
     private static String newest(BackupStatus backup) {

@@ -156,7 +156,8 @@ final class ClusterSummary {
                         caValidity.notYetValidMessage(now)),
                 DatabaseSummary.of(statuses, known.size()),
                 null,
-                (leader == null ? local : leader).sqlRoom());
+                (leader == null ? local : leader).sqlRoom(),
+                null);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorlite.agent.admin.status;
 
 import io.quorlite.agent.admin.api.NodeRecord;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.pki.CaRecords;
 import io.quorlite.agent.tracing.Traces;
 import io.quorlite.datastore.DatabaseStatus;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Renders the {@code quorlite_*} metrics, which have no equivalent in etcd. */
 public final class NodeMetrics {
@@ -49,6 +51,7 @@ public final class NodeMetrics {
         databases(text, node.store().databases().status(), node.store().counts().sqlRebuilds());
         sqlQuota(text, node.store().databases());
         backups(text, BackupStatus.of(node.records(), Instant.now()));
+        continuousBackup(text, ContinuousStatus.of(node.records(), Instant.now()));
         log(text, node);
         clients(text, clients);
         return text.toString();
@@ -161,6 +164,31 @@ public final class NodeMetrics {
         }
         text.gauge("quorlite_backup_failing", "Whether the latest automatic backup attempt failed.")
                 .add(backup.failure() != null);
+    }
+
+    /** Adds the metrics of the continuous backup, unless it is off. They are the same on all members. */
+    private static void continuousBackup(MetricsText text, @Nullable ContinuousStatus backup) {
+        if (backup == null) {
+            return;
+        }
+        text.gauge("quorlite_continuous_backup_failing", "Whether the latest upload of the continuous backup failed.")
+                .add(backup.failure() != null);
+        text.gauge(
+                        "quorlite_continuous_backup_pending_seconds",
+                        "Age of the oldest change whose upload is overdue, or 0.")
+                .add(backup.pendingSeconds());
+        text.gauge("quorlite_continuous_backup_revision", "Newest revision that the continuous backup can restore.")
+                .add(backup.revision());
+        if (backup.earliest() != null && backup.latest() != null) {
+            text.gauge(
+                            "quorlite_continuous_backup_earliest_timestamp_seconds",
+                            "Earliest time that the continuous backup can restore, in Unix seconds.")
+                    .add(Instant.parse(backup.earliest()).getEpochSecond());
+            text.gauge(
+                            "quorlite_continuous_backup_latest_timestamp_seconds",
+                            "Time of the newest change in the continuous backup, in Unix seconds.")
+                    .add(Instant.parse(backup.latest()).getEpochSecond());
+        }
     }
 
     private static void log(MetricsText text, LocalNode node) {

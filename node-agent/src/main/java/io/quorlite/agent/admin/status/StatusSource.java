@@ -8,6 +8,7 @@ import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.admin.client.AdminClient;
 import io.quorlite.agent.admin.client.Endpoint;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ErrorTranslator;
@@ -192,7 +193,10 @@ public final class StatusSource implements AutoCloseable {
         pending.forEach((id, response) -> responses.put(id, response.join()));
         Instant now = Instant.now();
         ClusterVersion version = node.store().version();
-        return ClusterSummary.of(local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now)
+        return BackupWarnings.withContinuous(
+                        ClusterSummary.of(
+                                local, known, responses, caValidity(), BackupStatus.of(node.records(), now), now),
+                        ContinuousStatus.of(node.records(), now))
                 .withWarnings(ExternalCertificateReport.warnings(node.records(), now))
                 .withClusterVersion(version.current(), id -> version.of(Long.parseUnsignedLong(id, 16)));
     }

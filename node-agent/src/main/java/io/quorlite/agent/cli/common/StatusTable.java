@@ -5,6 +5,8 @@ import io.quorlite.agent.admin.api.DatabaseSummary;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
+import io.quorlite.agent.backup.continuous.RecoveryTime;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.config.DurationText;
 import io.quorlite.agent.config.Sizes;
@@ -27,6 +29,7 @@ public final class StatusTable {
         text.append(headline(status, colours)).append('\n');
         text.append(members(status, wide, now));
         text.append(databases(status.databases(), status.sqlRoom(), wide));
+        text.append(continuousBackup(status.continuousBackup()));
         if (!wide) {
             status.members().stream()
                     .filter(member -> !member.isHealthy())
@@ -73,6 +76,18 @@ public final class StatusTable {
     private static String lastBackup(@Nullable BackupStatus backup) {
         String age = backup == null ? null : backup.age();
         return age == null ? "" : "   last backup " + age + " ago";
+    }
+
+    /** Returns a line with the times that the continuous backup can restore, or an empty string if that backup is off. */
+    private static String continuousBackup(@Nullable ContinuousStatus backup) {
+        if (backup == null) {
+            return "";
+        }
+        String restorable = backup.earliest() == null || backup.latest() == null
+                ? "no base backup yet"
+                : "restorable from " + RecoveryTime.formatStart(Instant.parse(backup.earliest())) + ", last change "
+                        + RecoveryTime.formatSeconds(Instant.parse(backup.latest()));
+        return "continuous backup to " + backup.target() + " by " + backup.node() + ": " + restorable + "\n";
     }
 
     private static String highAvailability(ClusterStatus status, Colours colours) {

@@ -3,12 +3,16 @@ package io.quorlite.agent.cli.data;
 import io.quorlite.agent.backup.BackupCatalog;
 import io.quorlite.agent.backup.BackupCatalog.Entry;
 import io.quorlite.agent.backup.BackupSettings;
+import io.quorlite.agent.backup.continuous.ContinuousSettings;
+import io.quorlite.agent.backup.continuous.RecoveryTime;
+import io.quorlite.agent.backup.continuous.RestorableSpan;
 import io.quorlite.agent.backup.targets.BackupTargets;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.config.Configuration;
 import io.quorlite.agent.config.Sizes;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +40,7 @@ final class BackupListCommand extends AgentCommand {
             paramLabel = "LOCATION",
             arity = "0..1",
             description = "A directory or s3://BUCKET/PREFIX (default: the current directory and the local node's"
-                    + " backup.directory).")
+                    + " backup.directory and backup.continuous.target).")
     @Nullable String location;
 
     @Mixin
@@ -45,19 +50,21 @@ final class BackupListCommand extends AgentCommand {
     public ExitCode execute() throws Exception {
         List<Entry> entries = new ArrayList<>();
         List<String> searched = new ArrayList<>();
+        List<RestorableSpan> spans = new ArrayList<>();
         for (String one : locations()) {
             try (BackupCatalog catalog = BackupCommand.catalog(this, one, s3)) {
                 entries.addAll(catalog.entries(name -> true));
+                spans.addAll(RestorableSpan.in(catalog.target()));
                 searched.add(catalog.target().location(""));
             } catch (IOException | AgentException e) {
                 if (!entries.isEmpty() && !global.output.isMachine()) {
-                    show(entries, searched); // the local backups matter most while the others are out of reach
+                    show(entries, spans, searched); // the local backups matter most while the others are out of reach
                     out().flush();
                 }
                 throw e;
             }
         }
-        show(entries, searched);
+        show(entries, spans, searched);
         return entries.stream().allMatch(entry -> entry.problem() == null) ? ExitCode.OK : ExitCode.CORRUPTION;
     }
 
@@ -65,7 +72,16 @@ final class BackupListCommand extends AgentCommand {
         if (location != null) {
             return List.of(location);
         }
-        BackupSettings node = BackupSettings.of(folder());
+        Configuration config = Configuration.load(Map.of(), System.getenv(), folder().config());
+        ContinuousSettings continuous = ContinuousSettings.of(config, folder().root());
+        return Stream.concat(
+                        scheduledLocations(BackupSettings.of(config, folder().root())).stream(),
+                        Stream.ofNullable(continuous).map(ContinuousSettings::target))
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> scheduledLocations(BackupSettings node) throws IOException {
         if (BackupTargets.isS3(node.directory())) {
             return List.of("", node.directory());
         }
@@ -77,24 +93,46 @@ final class BackupListCommand extends AgentCommand {
         return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
     }
 
-    private void show(List<Entry> entries, List<String> searched) {
+    private void show(List<Entry> entries, List<RestorableSpan> spans, List<String> searched) {
         if (global.output.isMachine()) {
-            Output.machine(
-                    out(),
-                    global.output,
-                    "Backups",
-                    Map.of(
-                            "backups",
-                            entries.stream().map(BackupListCommand::fields).toList()));
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put(
+                    "backups", entries.stream().map(BackupListCommand::fields).toList());
+            if (!spans.isEmpty()) {
+                result.put(
+                        "continuous",
+                        spans.stream().map(BackupListCommand::fields).toList());
+            }
+            Output.machine(out(), global.output, "Backups", result);
         } else if (global.output == OutputForm.QUIET) {
             entries.forEach(entry -> out().println(entry.location()));
-        } else if (entries.isEmpty()) {
+        } else if (entries.isEmpty() && spans.isEmpty()) {
             out().println("there are no backups in " + String.join(" or ", searched));
         } else {
             TextTable table = new TextTable("CREATED (UTC)", "REVISION", "SIZE", "CLUSTER", "FILE");
             entries.forEach(entry -> addRow(table, entry));
-            out().print(table);
+            out().print(entries.isEmpty() ? "" : table);
+            spans.forEach(span -> out().println(describe(span)));
         }
+    }
+
+    private static String describe(RestorableSpan span) {
+        return "continuous backup of cluster " + StatusTable.shortId(span.clusterId())
+                + (span.encrypted() ? ", encrypted" : "") + ": from "
+                + RecoveryTime.formatStart(span.earliest()) + " (revision " + span.firstRevision() + ") to "
+                + RecoveryTime.format(span.latest().toEpochMilli()) + " (revision " + span.lastRevision() + ")";
+    }
+
+    private static Map<String, Object> fields(RestorableSpan span) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("target", span.target());
+        fields.put("clusterId", span.clusterId());
+        fields.put("encrypted", span.encrypted());
+        fields.put("earliest", span.earliest().toString());
+        fields.put("firstRevision", Long.toString(span.firstRevision()));
+        fields.put("latest", span.latest().toString());
+        fields.put("lastRevision", Long.toString(span.lastRevision()));
+        return fields;
     }
 
     private void addRow(TextTable table, Entry entry) {

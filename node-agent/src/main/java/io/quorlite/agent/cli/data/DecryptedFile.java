@@ -11,6 +11,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.support.FileTrees;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ final class DecryptedFile implements AutoCloseable {
     private Path file;
     private byte @Nullable [] clusterCa;
     private boolean bareEtcdDatabase;
+    private Closeable origin = () -> {};
 
     // both null while the user's own file is used, and after close
     private @Nullable Path temporaryDirectory;
@@ -187,6 +189,12 @@ final class DecryptedFile implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(deletionAtExit);
     }
 
+    /** Takes ownership of the temporary place that the backup came from, such as a download, and returns this object. */
+    DecryptedFile closing(Closeable temporaryOrigin) {
+        origin = temporaryOrigin;
+        return this;
+    }
+
     Path file() {
         return file;
     }
@@ -203,6 +211,13 @@ final class DecryptedFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        try (Closeable unused = origin) {
+            origin = () -> {};
+            deleteTemporaryFiles();
+        }
+    }
+
+    private void deleteTemporaryFiles() throws IOException {
         if (temporaryDirectory == null) {
             return;
         }

@@ -186,7 +186,8 @@ public final class RestoreCommand extends AgentCommand {
         NodeHeap.requireFits(folder, facts.indexBytes());
         RestoredFolder restored = RestoredFolder.of(folder, given(folder));
         CaChoice ca = CaChoice.of(decrypted.clusterCa(), newCa, restored.settings(), source);
-        long oldRevision = oldRevision(folder);
+        // clients may have seen the revisions after the restored point
+        long oldRevision = Math.max(oldRevision(folder), backupSource.lastRevision());
         List<Member> others = others(folder);
         long revision = firstRevision(facts, oldRevision);
         List<String> changes = RestoreChanges.ofStopped(oldContents(folder), contents);
@@ -382,6 +383,11 @@ public final class RestoreCommand extends AgentCommand {
                     + Suggestion.on("each of them", "reset --yes"));
         }
         ca.outcome(folder).forEach(progress::say);
+        if (backupSource.lastRevision() > 0) {
+            progress.say("The new cluster cannot continue the backup in " + source
+                    + ". Give each node a new target: node-agent config set backup.continuous.target=TARGET"
+                    + global.dataDirOption());
+        }
         if (aside != null) {
             progress.say("To return to the old data: node-agent stop" + global.dataDirOption()
                     + "; node-agent reset --yes" + global.dataDirOption() + "; " + OldData.undoCommand(folder, aside));

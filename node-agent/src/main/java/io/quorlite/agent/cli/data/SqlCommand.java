@@ -123,6 +123,9 @@ public final class SqlCommand extends AgentCommand {
                     "Specify either a database name, or --kv for the key space.",
                     kv ? "" : knownDatabasesHint());
         }
+        if (backup == null && backupSource.hasPoint()) {
+            throw new AgentException(ExitCode.USAGE, "--to-time and --to-revision require --kv --backup SOURCE");
+        }
         if (chosen == null) {
             return KeyTables.open(keys(), revision, new CopyProgress(new ProgressLines(global.output, err())));
         }

@@ -10,6 +10,7 @@ import io.quorlite.agent.admin.api.SqlQuotaUsage;
 import io.quorlite.agent.admin.status.ClusterSummary.KnownMember;
 import io.quorlite.agent.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.agent.backup.BackupStatus;
+import io.quorlite.agent.backup.continuous.ContinuousStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
@@ -415,6 +416,37 @@ class ClusterSummaryTest {
                     assertThat(warning.code()).isEqualTo("W-BACKUP-FAILED");
                     assertThat(warning.text()).contains("on n2: the disk is full. The latest backup is 1 h old.");
                 });
+    }
+
+    @Test
+    void warnsOfFailingLaggingOrAbandonedContinuousBackup() {
+        voters(1);
+        NodeStatus local = status(1, 1, 1_000, ENDS);
+        answers.put(1L, MemberResponse.of(local));
+        ClusterStatus cluster = ClusterSummary.of(local, known, answers, NOW);
+        long revision = cluster.revision();
+
+        assertThat(continuousWarnings(cluster, "n1", revision - 1, 14, null)).isEmpty();
+        assertThat(continuousWarnings(cluster, "n1", revision - 1, 40, null))
+                .containsExactly(
+                        "W-CONTINUOUS-BEHIND the continuous backup lags by 40 s. Check the connection from n1 to /backups");
+        assertThat(continuousWarnings(cluster, "n1", revision - 1, 40, "the disk is full"))
+                .containsExactly("W-CONTINUOUS-FAILED the continuous backup failed on n1: the disk is full.");
+        assertThat(continuousWarnings(cluster, "removed", revision, 0, null)).isEmpty();
+        assertThat(continuousWarnings(cluster, "removed", revision - 1, 0, null))
+                .singleElement()
+                .asString()
+                .startsWith("W-CONTINUOUS-BEHIND no node has taken over");
+    }
+
+    private static List<String> continuousWarnings(
+            ClusterStatus cluster, String node, long revision, long pendingSeconds, @Nullable String failure) {
+        return BackupWarnings.withContinuous(
+                        cluster, new ContinuousStatus("/backups", node, null, null, revision, pendingSeconds, failure))
+                .warnings()
+                .stream()
+                .map(warning -> warning.code() + " " + warning.text())
+                .toList();
     }
 
     private List<ClusterStatus.Warning> backupWarnings(long ageSeconds, @Nullable String failure) {

@@ -121,7 +121,8 @@ class StatusTableTest {
                 degraded,
                 databases,
                 "0.2",
-                sqlRoom);
+                sqlRoom,
+                null);
     }
 
     @Test

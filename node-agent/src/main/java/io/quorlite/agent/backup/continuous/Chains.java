@@ -1,0 +1,116 @@
+package io.quorlite.agent.backup.continuous;
+
+import io.quorlite.agent.backup.targets.BackupTarget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The base backups and segments in a target, and the chains that they form. Knows only their names. Immutable. */
+final class Chains {
+    private final List<ChainLink> bases;
+    private final List<ChainLink> segments; // by first index, and the longest first
+
+    Chains(List<ChainLink> links) {
+        bases = links.stream()
+                .filter(ChainLink::isBase)
+                .sorted(Comparator.comparingLong(ChainLink::lastIndex))
+                .toList();
+        segments = links.stream()
+                .filter(link -> !link.isBase())
+                .sorted(Comparator.comparingLong(ChainLink::firstIndex).thenComparingLong(link -> -link.lastIndex()))
+                .toList();
+    }
+
+    static Chains in(BackupTarget target) throws IOException {
+        return new Chains(Stream.concat(target.list(ChainLink.BASES).stream(), target.list(ChainLink.SEGMENTS).stream())
+                .map(stored -> ChainLink.parse(stored.name()))
+                .filter(Objects::nonNull)
+                .toList());
+    }
+
+    /** A range of time without a gap, from a base backup to the last segment or base backup that can be reached. */
+    record Span(ChainLink first, ChainLink last) {}
+
+    /** Returns the base backups, oldest first. */
+    List<ChainLink> bases() {
+        return bases;
+    }
+
+    /** Returns these chains without some objects. */
+    Chains without(List<ChainLink> links) {
+        Set<ChainLink> gone = Set.copyOf(links);
+        return new Chains(Stream.concat(bases.stream(), segments.stream())
+                .filter(link -> !gone.contains(link))
+                .toList());
+    }
+
+    /** Returns the segments that continue after the log entry {@code index}, in order, up to the first gap. */
+    List<ChainLink> segmentsAfter(long index) {
+        List<ChainLink> chain = new ArrayList<>();
+        long reached = index;
+        for (ChainLink segment : segments) {
+            if (segment.firstIndex() > reached + 1) {
+                break;
+            }
+            if (segment.lastIndex() > reached) {
+                chain.add(segment);
+                reached = segment.lastIndex();
+            }
+        }
+        return chain;
+    }
+
+    /** Returns the last log entry that any base backup or segment has, or 0 if there is none. */
+    long lastIndex() {
+        return Stream.concat(bases.stream(), segments.stream())
+                .mapToLong(ChainLink::lastIndex)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the highest revision in any base backup or segment, or 0 if there is none. */
+    long lastRevision() {
+        return Stream.concat(bases.stream(), segments.stream())
+                .mapToLong(ChainLink::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the ranges of time that can be restored, oldest first. */
+    List<Span> spans() {
+        List<Span> spans = new ArrayList<>();
+        long reached = -1;
+        for (ChainLink base : bases) {
+            if (base.lastIndex() > reached) {
+                List<ChainLink> chain = segmentsAfter(base.lastIndex());
+                ChainLink last = chain.isEmpty() ? base : chain.get(chain.size() - 1);
+                spans.add(new Span(base, last));
+                reached = last.lastIndex();
+            }
+        }
+        return spans;
+    }
+
+    /**
+     * Returns the objects that no restore to {@code millis} or a later time needs: those before the newest base backup that is at least that
+     * old. The base backups come first, so that an interrupted deletion leaves no chain with a gap.
+     */
+    List<ChainLink> expiredAt(long millis) {
+        long keptIndex = bases.isEmpty() ? 0 : bases.get(0).lastIndex();
+        for (ChainLink base : bases) {
+            if (base.millis() > millis) {
+                break;
+            }
+            keptIndex = base.lastIndex();
+        }
+        long kept = keptIndex;
+        return Stream.concat(
+                        bases.stream().filter(base -> base.lastIndex() < kept),
+                        segments.stream().filter(segment -> segment.lastIndex() <= kept))
+                .toList();
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorlite.agent.backup.continuous;
+
+import io.quorlite.agent.backup.BackupSettings;
+import io.quorlite.agent.backup.targets.BackupTargets;
+import io.quorlite.agent.backup.targets.S3Settings;
+import io.quorlite.agent.config.Configuration;
+import io.quorlite.agent.config.Key;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of the continuous backup in a node's configuration.
+ *
+ * @param target an absolute directory or an {@code s3://} URL
+ * @param interval the time between two segments while clients are writing
+ * @param retention how far back a restore must be possible
+ * @param passphraseFile the file with the encryption passphrase; null for no encryption
+ */
+public record ContinuousSettings(
+        String target,
+        S3Settings s3,
+        Duration interval,
+        Duration retention,
+        @Nullable Path passphraseFile,
+        boolean includeCa) {
+    /** The configuration keys that only the continuous backup uses. */
+    public static final List<Key> KEYS =
+            List.of(Key.BACKUP_CONTINUOUS_TARGET, Key.BACKUP_CONTINUOUS_INTERVAL, Key.BACKUP_CONTINUOUS_RETENTION);
+
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+    private static final Duration RETENTION_MIN = Duration.ofMinutes(1);
+    private static final Duration RETENTION_MAX = Duration.ofDays(366);
+
+    /**
+     * Reads the settings from a configuration, or returns null if no target is set. Relative paths are resolved against {@code dataDirectory}.
+     *
+     * @throws io.quorlite.agent.error.AgentException if a setting is invalid
+     */
+    public static @Nullable ContinuousSettings of(Configuration config, Path dataDirectory) {
+        Duration interval = duration(config, Key.BACKUP_CONTINUOUS_INTERVAL, INTERVAL_MIN, INTERVAL_MAX, "1s to 10s");
+        Duration retention =
+                duration(config, Key.BACKUP_CONTINUOUS_RETENTION, RETENTION_MIN, RETENTION_MAX, "1m to 366d");
+        String setting = config.text(Key.BACKUP_CONTINUOUS_TARGET, () -> "");
+        if (setting.isEmpty()) {
+            return null;
+        }
+        String target;
+        try {
+            target = BackupTargets.resolve(setting, dataDirectory);
+        } catch (IllegalArgumentException e) {
+            throw config.invalid(Key.BACKUP_CONTINUOUS_TARGET, String.valueOf(e.getMessage()));
+        }
+        BackupSettings shared = BackupSettings.of(config, dataDirectory);
+        return new ContinuousSettings(
+                target,
+                S3Settings.of(config, dataDirectory),
+                interval,
+                retention,
+                shared.passphraseFile(),
+                config.choice(Key.BACKUP_INCLUDE_CA, "true", "false").equals("true"));
+    }
+
+    private static Duration duration(Configuration config, Key key, Duration min, Duration max, String range) {
+        Duration value = config.duration(key);
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw config.invalid(key, "must be " + range + ", not " + config.text(key));
+        }
+        return value;
+    }
+}

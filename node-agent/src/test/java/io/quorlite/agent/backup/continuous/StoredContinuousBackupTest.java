@@ -1,0 +1,58 @@
+package io.quorlite.agent.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyValue;
+import io.quorlite.testing.Full;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Restores an encrypted continuous backup of format 1, which every later release must replay to the same state. Never regenerate the fixture.
+ *
+ * <p>Its base backup, of 14:00, has the key {@code a} and one row. At 14:01 a lease, the key {@code b} and a row were added; at 14:02 {@code a} was
+ * deleted and the history compacted; at 14:03 a backup of 14:00 was restored, and the key {@code c} and a row were added.
+ */
+@Full
+class StoredContinuousBackupTest {
+    @TempDir
+    Path temp;
+
+    @Test
+    void restoresFormat1() throws Exception {
+        UploadingMembers stored = new UploadingMembers(temp);
+        stored.passphraseFile = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
+        try (ZipInputStream zip =
+                new ZipInputStream(Objects.requireNonNull(getClass().getResourceAsStream("format-1.zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = stored.directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+
+        ClientData first = stored.restore(
+                RecoveryPoint.atTime(Instant.parse("2027-01-05T14:01:30Z").toEpochMilli()));
+        assertThat(first.keys()).extracting(KeyValue::key).containsExactly(Bytes.utf8("a"), Bytes.utf8("b"));
+        assertThat(first.leases()).containsExactly(7L);
+        assertThat(first.rows()).isEqualTo(Map.of("app", List.of("1 1 01", "2 1 02")));
+
+        ClientData latest = stored.restore(RecoveryPoint.LATEST);
+        assertThat(latest.keys()).extracting(KeyValue::key).containsExactly(Bytes.utf8("a"), Bytes.utf8("c"));
+        assertThat(latest.leases()).isEmpty();
+        assertThat(latest.rows()).isEqualTo(Map.of("app", List.of("1 1 01", "2 1 03")));
+        assertThat(stored.warnings)
+                .as("differences from the recorded state hashes")
+                .isEmpty();
+    }
+}
