@@ -29,7 +29,8 @@ class DocsTest {
             "backup.md",
             "sql.md",
             "sql-over-keys.md",
-            "partial-restore.md");
+            "partial-restore.md",
+            "continuous-backup.md");
 
     @TempDir
     Path folder;
