@@ -50,6 +50,12 @@ final class Agent {
         return new Cost(seconds, cpu, new Memory(resident, Memory.heapMegabytes(process.pid(), logs)));
     }
 
+    /** Runs a command that must succeed, and returns its output. */
+    String output(String... arguments) throws IOException, InterruptedException {
+        var unused = run(arguments);
+        return Files.readString(logs.resolve("command.log"));
+    }
+
     /** Returns the peak memory of the node that runs in {@code directory}. */
     Memory nodeMemory(Path directory) throws IOException {
         return Memory.of(nodePid(directory), logs);

@@ -14,16 +14,28 @@ public final class Puts implements LoadOperation {
     static final String PREFIX = "/bench/";
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
     private static final int DIGITS = 8;
+    private static final int DISTINCT_BYTES = 32 << 20;
     private static final long STRIDE = 7919;
 
     private final ClusterConnections target;
     private final int keys;
-    private final ByteString value;
+    private final ByteString values; // each put takes the next value, and starts again after the last
+    private final int valueBytes;
 
     public Puts(ClusterConnections target, int keys, int valueBytes) {
+        this(target, keys, valueBytes, 1);
+    }
+
+    private Puts(ClusterConnections target, int keys, int valueBytes, int distinctValues) {
         this.target = target;
         this.keys = keys;
-        this.value = value(valueBytes);
+        this.valueBytes = valueBytes;
+        this.values = value(valueBytes * distinctValues);
+    }
+
+    /** Returns puts whose random values repeat so rarely that a log of them cannot be compressed. */
+    public static Puts withDistinctValues(ClusterConnections target, int keys, int valueBytes) {
+        return new Puts(target, keys, valueBytes, DISTINCT_BYTES / valueBytes);
     }
 
     static ByteString value(int bytes) {
@@ -45,9 +57,10 @@ public final class Puts implements LoadOperation {
 
     @Override
     public void start(int number, Done done) {
+        int offset = Math.floorMod(number, Math.max(1, values.size() / Math.max(1, valueBytes))) * valueBytes;
         PutRequest request = PutRequest.newBuilder()
                 .setKey(key(number, keys))
-                .setValue(value)
+                .setValue(values.substring(offset, offset + valueBytes))
                 .build();
         target.kv(number).put(request, done.with(response -> 1));
     }
