@@ -23,6 +23,9 @@ import software.amazon.awssdk.http.SdkHttpClient;
 final class WatchedHttpClient implements SdkHttpClient {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** How long closing a response may read the rest of its body, which keeps the connection usable. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
+
     private final SdkHttpClient client;
     private final Duration stall;
     private final Set<Exchange> blocked = ConcurrentHashMap.newKeySet();
@@ -75,6 +78,7 @@ final class WatchedHttpClient implements SdkHttpClient {
         private final ExecutableHttpRequest request;
         private volatile Thread caller = Thread.currentThread();
         private volatile long progressNanos;
+        private volatile Duration timeout = stall;
         private volatile boolean stalled;
 
         Exchange(HttpExecuteRequest original) {
@@ -109,7 +113,7 @@ final class WatchedHttpClient implements SdkHttpClient {
                 return action.run();
             } catch (IOException | RuntimeException e) {
                 if (stalled) {
-                    throw new SocketTimeoutException("no progress for " + stall);
+                    throw new SocketTimeoutException("no progress for " + timeout);
                 }
                 throw e;
             } finally {
@@ -118,7 +122,7 @@ final class WatchedHttpClient implements SdkHttpClient {
         }
 
         void abortIfStuck() {
-            if (System.nanoTime() - progressNanos > stall.toNanos()) {
+            if (System.nanoTime() - progressNanos > timeout.toNanos()) {
                 stalled = true;
             }
             if (stalled || caller.isInterrupted()) {
@@ -157,6 +161,19 @@ final class WatchedHttpClient implements SdkHttpClient {
             @Override
             public int read(byte[] buffer, int offset, int length) throws IOException {
                 return watched(() -> in.read(buffer, offset, length));
+            }
+
+            @Override
+            public void close() {
+                timeout = DRAIN_MAX;
+                try {
+                    var unused = watched(() -> {
+                        in.close();
+                        return true;
+                    });
+                } catch (IOException | RuntimeException e) {
+                    abort(); // the caller has all the bytes that it wanted
+                }
             }
         }
     }

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -201,6 +202,19 @@ class S3TargetTest extends TargetContract {
                 assertThat(failure.get(LIMITS.stall().toSeconds() / 2, TimeUnit.SECONDS))
                         .isInstanceOf(InterruptedIOException.class);
             }
+        }
+    }
+
+    @Test
+    void closingADownloadDoesNotWaitForAHangingServer() throws Exception {
+        try (BackupTarget target = open()) {
+            target.put("a", file(random(16_000)));
+            relay.after(8_000, () -> relay.set(Mode.HANGING));
+            FutureTask<Boolean> found = new FutureTask<>(() -> target.find("a").isPresent());
+            DaemonThreads.start("caller", found);
+
+            assertThat(found.get(LIMITS.stall().toSeconds() / 2, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 
