@@ -53,6 +53,11 @@ record ChainLink(long firstIndex, long lastIndex, long millis, long revision) {
                         Locale.ROOT, "%018d-%s-r%d", lastIndex, TIME.format(Instant.ofEpochMilli(millis)), revision);
     }
 
+    /** Returns the context of the envelope of an object that begins with the entry {@code firstIndex}, which binds the object to its place. */
+    static String context(long firstIndex) {
+        return firstIndex == 0 ? BASES : segmentPrefix(firstIndex);
+    }
+
     /** Returns the start of the name of any segment that begins with the entry {@code firstIndex}. */
     static String segmentPrefix(long firstIndex) {
         return String.format(Locale.ROOT, "%s%018d-", SEGMENTS, firstIndex);

@@ -44,8 +44,9 @@ public final class Recovery {
      */
     public record Result(Backup backup, long millis, int segments, boolean isEnd) {}
 
+    private static final int KEY_CHECKS_MAX = 3;
+
     private final BackupTarget target;
-    private final TargetMarker marker;
     private final Envelope envelope;
     private final Listener listener;
     private final long lastIndex; // the last log entry that was ever uploaded
@@ -59,23 +60,38 @@ public final class Recovery {
      * @throws NotEncryptedException if a passphrase is given, but the backup is not encrypted
      */
     public Recovery(BackupTarget target, @Nullable Passphrase passphrase, Listener listener) throws IOException {
-        TargetMarker found = TargetMarker.read(target);
-        if (found == null) {
-            throw new NoSuchFileException(target.location(TargetMarker.NAME));
-        }
         this.target = target;
-        this.marker = found;
         this.envelope = Envelope.of(passphrase);
         this.listener = listener;
-        marker.requireKey(envelope);
         ChainLink head = TargetMarker.readHead(target); // before the listing, which then includes that segment
         this.chains = Chains.in(target);
         this.lastIndex = Math.max(chains.lastIndex(), head == null ? 0 : head.lastIndex());
+        requireKey();
     }
 
-    /** Returns whether a target holds a continuous backup. */
+    /** Checks the passphrase against the newest base backups, so that a wrong one is not reported as corruption. */
+    private void requireKey() throws IOException {
+        List<ChainLink> bases = chains.bases();
+        IOException mismatch = null;
+        for (ChainLink base : bases.subList(Math.max(0, bases.size() - KEY_CHECKS_MAX), bases.size())) {
+            try {
+                envelope.unwrap(target.open(base.name()), ChainLink.context(0)).close();
+                return;
+            } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
+                mismatch = e;
+            } catch (DamagedBackupException | NoSuchFileException e) {
+                continue; // the replay reports this base backup if it needs it
+            }
+        }
+        if (mismatch != null) {
+            throw mismatch;
+        }
+    }
+
+    /** Returns whether a target holds a continuous backup, even if its marker is missing or corrupt. */
     public static boolean isIn(BackupTarget target) throws IOException {
-        return TargetMarker.read(target) != null;
+        return target.find(TargetMarker.NAME).isPresent()
+                || target.list(ChainLink.BASES).stream().anyMatch(object -> ChainLink.parse(object.name()) != null);
     }
 
     /** Returns the highest revision that the cluster is known to have had, which its clients may have seen. */
@@ -162,7 +178,7 @@ public final class Recovery {
 
     private InputStream open(ChainLink link) throws IOException {
         try {
-            return envelope.unwrap(target.open(link.name()), marker.context(link.firstIndex()));
+            return envelope.unwrap(target.open(link.name()), ChainLink.context(link.firstIndex()));
         } catch (WrongPassphraseException | PassphraseRequiredException | NotEncryptedException e) {
             throw new DamagedBackupException("it is not encrypted like the rest of the backup");
         }

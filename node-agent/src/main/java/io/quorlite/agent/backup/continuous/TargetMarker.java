@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object that reserves a target for one cluster's continuous backup. It is written once.
+ * The object that reserves a target for one cluster's continuous backup. It is written once. A restore does not depend on it.
  *
  * @param cluster the cluster's ID, in hexadecimal
  * @param history the ID of the cluster's Raft log; see {@link UploadState#history}
@@ -107,10 +107,5 @@ record TargetMarker(int format, String cluster, String history, String id, boole
         try (InputStream in = envelope.unwrap(new ByteArrayInputStream(bytes), NAME)) {
             var unused = in.readAllBytes();
         }
-    }
-
-    /** Returns the context of an object's envelope, which binds the object to its cluster's history and its place in the chain. */
-    String context(long firstIndex) {
-        return history + "/" + firstIndex;
     }
 }

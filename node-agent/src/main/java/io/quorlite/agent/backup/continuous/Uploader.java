@@ -103,7 +103,7 @@ final class Uploader {
             return UnaryOperator.identity();
         }
         long firstIndex = progress.uploadedIndex() + 1;
-        Stored segment = store(marker, firstIndex, out -> feed.writeSegment(firstIndex - 1, out));
+        Stored segment = store(firstIndex, out -> feed.writeSegment(firstIndex - 1, out));
         if (segment == null) {
             return UnaryOperator.identity();
         }
@@ -115,7 +115,12 @@ final class Uploader {
     }
 
     private TargetMarker requireOwnTarget(String history) throws IOException {
-        TargetMarker marker = TargetMarker.read(target);
+        TargetMarker marker;
+        try {
+            marker = TargetMarker.read(target);
+        } catch (DamagedBackupException e) {
+            throw new IOException(e.getMessage() + USE_ANOTHER, e);
+        }
         if (marker == null) {
             if (Chains.in(target).lastIndex() > 0) {
                 throw new IOException(target.location("") + " has the objects of a continuous backup, but its "
@@ -173,7 +178,7 @@ final class Uploader {
     /** Uploads a base backup. Call it after {@link #uploadSegment} has succeeded. */
     UnaryOperator<UploadState> uploadBase(String history) throws IOException {
         TargetMarker marker = requireOwnTarget(history);
-        Stored base = Objects.requireNonNull(store(marker, 0, feed::writeBase));
+        Stored base = Objects.requireNonNull(store(0, feed::writeBase));
         log.info("base backup uploaded file={} revision={}", target.location(base.link.name()), base.link.revision());
         return onTarget(marker, progress -> progress.withBase(base.link, base.bytes));
     }
@@ -245,10 +250,10 @@ final class Uploader {
     }
 
     /** Writes an object to a local file first, so that a slow target holds neither a snapshot nor log entries. */
-    private @Nullable Stored store(TargetMarker marker, long firstIndex, Content content) throws IOException {
+    private @Nullable Stored store(long firstIndex, Content content) throws IOException {
         try (StagedFile file = stage()) {
             Written written;
-            try (OutputStream out = envelope().wrap(Files.newOutputStream(file.path), marker.context(firstIndex))) {
+            try (OutputStream out = envelope().wrap(Files.newOutputStream(file.path), ChainLink.context(firstIndex))) {
                 written = content.write(out);
             }
             if (written == null) {

@@ -9,7 +9,6 @@ import io.quorlite.agent.backup.targets.S3Settings;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
-import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,8 +83,6 @@ final class BackupSource {
                 lastRevision = rebuilt.lastRevision();
                 return rebuilt.at(point);
             }
-        } catch (DamagedBackupException e) {
-            throw KeySources.corrupt(source, e);
         }
         requireNoPoint(source);
         throw new AgentException(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.Datastore;
@@ -131,11 +132,26 @@ class RecoveryTest {
     }
 
     @Test
+    void needsNeitherMarkerNorHead() throws Exception {
+        Files.delete(uploads.directory.resolve(TargetMarker.NAME));
+        Files.writeString(uploads.directory.resolve(TargetMarker.HEAD), "garbage");
+        try (BackupTarget target = uploads.open()) {
+            assertThat(Recovery.isIn(target)).isTrue();
+        }
+        assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(data.get(3));
+    }
+
+    @Test
     void fallsBackOnOlderBaseBackup() throws Exception {
         try (Datastore store = open()) {
             uploads.start("n1", store);
             change(store, Duration.ofDays(2));
-            await("a second base backup", () -> uploads.chains().bases().size() > 1);
+            await("a base backup of that change, and the segments up to it", () -> {
+                Chains chains = uploads.chains();
+                ChainLink newest = chains.bases().get(chains.bases().size() - 1);
+                return newest.millis() == times.get(4)
+                        && chains.spans().get(0).last().lastIndex() >= newest.lastIndex();
+            });
             uploads.stop("n1");
         }
         List<ChainLink> bases = uploads.chains().bases();

@@ -1,7 +1,10 @@
 package io.quorlite.agent.backup.continuous;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.backup.format.PassphraseRequiredException;
+import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
@@ -54,5 +57,10 @@ class StoredContinuousBackupTest {
         assertThat(stored.warnings)
                 .as("differences from the recorded state hashes")
                 .isEmpty();
+
+        Files.writeString(stored.passphraseFile, "another long passphrase\n");
+        assertThatThrownBy(() -> stored.restore(RecoveryPoint.LATEST)).isInstanceOf(WrongPassphraseException.class);
+        stored.passphraseFile = null;
+        assertThatThrownBy(() -> stored.restore(RecoveryPoint.LATEST)).isInstanceOf(PassphraseRequiredException.class);
     }
 }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +68,11 @@ class UploadLoopTest {
     private void write(String key) throws Exception {
         put(store, key, "a secret value");
         uploads.awaitUploaded(store);
+    }
+
+    private ChainLink newestBase() throws IOException {
+        List<ChainLink> bases = uploads.chains().bases();
+        return bases.get(bases.size() - 1);
     }
 
     private void assertLatestIsCurrent() throws Exception {
@@ -159,10 +165,13 @@ class UploadLoopTest {
     void deletesExpiredObjectsEvenWhileTargetIsFull() throws Exception {
         uploads.retention = Duration.ofSeconds(2);
         startAndUpload();
-        var unusedSecond = uploads.advance(Duration.ofMillis(1_500));
-        write("second");
-        await("a second base backup", () -> uploads.chains().bases().size() == 2);
-        ChainLink kept = uploads.chains().bases().get(1);
+        long later = uploads.advance(Duration.ofMillis(1_500));
+        await("a later base backup", () -> {
+            write("second");
+            return newestBase().millis() == later;
+        });
+        ChainLink kept = newestBase();
+        assertThat(uploads.chains().bases()).hasSizeGreaterThan(1);
 
         uploads.target("n1").set(Fault.FULL);
         put(store, "third", "1");
@@ -210,9 +219,10 @@ class UploadLoopTest {
         copyTree(temp.resolve("data"), temp.resolve("image"));
         store = openStore("data");
         uploads.start("n1", store);
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 150; i++) {
             put(store, "lost-" + i, "1");
         }
+        uploads.awaitUploaded(store);
         uploads.stop("n1");
         ClientData newest = ClientData.of(store);
         store.close();
@@ -222,7 +232,7 @@ class UploadLoopTest {
         store = openStore("data");
         uploads.start("n1", store);
         assertThat(uploads.awaitFailure(store)).contains("its disks were rolled back");
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 200; i++) {
             put(store, "fork-" + i, "1");
         }
         uploads.stop("n1");
