@@ -1,6 +1,7 @@
 package io.quorlite.benchmarks.backups;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +65,27 @@ final class Agent {
     /** Returns the CPU time that the node in {@code directory} has used since it started. */
     static double nodeCpuSeconds(Path directory) throws IOException {
         return cpuSeconds(ProcessHandle.of(nodePid(directory)).orElseThrow());
+    }
+
+    /** Returns the CPU time, in clock ticks, of the node's live threads whose names start with {@code prefix}. */
+    static long threadCpuTicks(Path directory, String prefix) throws IOException {
+        long ticks = 0;
+        try (DirectoryStream<Path> threads =
+                Files.newDirectoryStream(Path.of("/proc/" + nodePid(directory) + "/task"))) {
+            for (Path thread : threads) {
+                String stat;
+                try {
+                    stat = Files.readString(thread.resolve("stat"));
+                } catch (IOException exited) {
+                    continue;
+                }
+                if (stat.startsWith(prefix, stat.indexOf('(') + 1)) {
+                    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+                    ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]); // user and system time
+                }
+            }
+        }
+        return ticks;
     }
 
     private static long nodePid(Path directory) throws IOException {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -33,6 +32,7 @@ public final class ContinuousCost implements Callable<Integer> {
     private static final int VALUE_BYTES = 1024;
     private static final int IN_FLIGHT = 64;
     private static final int FILLING = 256;
+    private static final double RAMP_SECONDS = 5;
     private static final long WAIT_SECONDS_MAX = 900;
 
     @Option(names = "--root", required = true, hidden = true)
@@ -52,6 +52,12 @@ public final class ContinuousCost implements Callable<Integer> {
             defaultValue = "20",
             description = "Sets the duration of one measurement (default: ${DEFAULT-VALUE}).")
     private double seconds;
+
+    @Option(
+            names = "--warm-up",
+            defaultValue = "180",
+            description = "Sets the seconds of load before the first measurement (default: ${DEFAULT-VALUE}).")
+    private double warmUpSeconds;
 
     @Option(
             names = "--keys",
@@ -97,35 +103,66 @@ public final class ContinuousCost implements Callable<Integer> {
                 ClusterConnections connections = new ClusterConnections(nodes.clientPorts())) {
             connections.awaitFirstPut(60);
             ClosedLoop puts = new ClosedLoop(Puts.withDistinctValues(connections, LOAD_KEYS, VALUE_BYTES));
+            var unusedWarmUp = measure(connections, puts, true, warmUpSeconds);
             List<Double> lost = new ArrayList<>();
-            say("%10s %10s %7s%n", "puts/s off", "puts/s on", "lost");
-            for (int pair = -1; pair < pairs; pair++) {
-                double[] rates = new double[2];
-                for (int half = 0; half < 2; half++) {
-                    boolean on =
-                            Math.floorMod(pair + half, 2) == 1; // the order alternates, so that a drift cancels out
-                    connections.compactPhysically(WAIT_SECONDS_MAX);
-                    String target = on ? newTarget() : "";
-                    setTarget(NODES, target);
-                    var unusedWarmUp = puts.run(IN_FLIGHT, pair < 0 ? 2 * seconds : 5);
-                    rates[on ? 1 : 0] = puts.run(IN_FLIGHT, seconds).perSecond();
-                    if (on) {
-                        awaitUploaded(target);
-                        setTarget(NODES, "");
-                        delete(target);
-                    }
-                }
-                double share = 100 * (1 - rates[1] / rates[0]);
-                say("%10.0f %10.0f %6.1f%%%s%n", rates[0], rates[1], share, pair < 0 ? "  (warm-up)" : "");
-                if (pair >= 0) {
-                    lost.add(share);
-                }
+            List<Double> shares = new ArrayList<>();
+            say("%10s %10s %7s %12s%n", "puts/s off", "puts/s on", "lost", "backup's CPU");
+            for (int pair = 0; pair < pairs; pair++) {
+                boolean onFirst = pair % 2 == 1; // the order alternates, so that a drift cancels out
+                Sample first = measure(connections, puts, onFirst, seconds);
+                Sample second = measure(connections, puts, !onFirst, seconds);
+                Sample on = onFirst ? first : second;
+                Sample off = onFirst ? second : first;
+                lost.add(100 * (1 - on.perSecond / off.perSecond));
+                shares.add(on.backupCpuPercent);
+                say(
+                        "%10.0f %10.0f %6.1f%% %11.1f%%%n",
+                        off.perSecond, on.perSecond, lost.get(pair), on.backupCpuPercent);
             }
-            Collections.sort(lost);
-            say(
-                    "throughput lost, median of %d pairs: %.1f%% (%.1f to %.1f); the goal is less than 5%%%n",
-                    pairs, lost.get(pairs / 2), lost.get(0), lost.get(pairs - 1));
+            say("throughput lost: %s; the goal is less than 5%%%n", summary(lost));
+            say("the backup threads' share of the nodes' CPU time: %s%n", summary(shares));
         }
+    }
+
+    private record Sample(double perSecond, double backupCpuPercent) {}
+
+    private Sample measure(ClusterConnections connections, ClosedLoop puts, boolean on, double duration)
+            throws Exception {
+        connections.compactPhysically(WAIT_SECONDS_MAX);
+        String target = on ? newTarget() : "";
+        if (on) {
+            setTarget(NODES, target);
+        }
+        var unusedRamp = puts.run(IN_FLIGHT, RAMP_SECONDS);
+        long allBefore = cpuTicks("");
+        long backupBefore = cpuTicks("backup-");
+        double perSecond = puts.run(IN_FLIGHT, duration).perSecond();
+        Sample sample =
+                new Sample(perSecond, 100.0 * (cpuTicks("backup-") - backupBefore) / (cpuTicks("") - allBefore));
+        if (on) {
+            awaitUploaded(target);
+            setTarget(NODES, "");
+            delete(target);
+        }
+        return sample;
+    }
+
+    private long cpuTicks(String threadPrefix) throws IOException {
+        long ticks = 0;
+        for (int node = 1; node <= NODES; node++) {
+            ticks += Agent.threadCpuTicks(work.resolve("nodes/n" + node), threadPrefix);
+        }
+        return ticks;
+    }
+
+    private static String summary(List<Double> percents) {
+        List<Double> sorted = percents.stream().sorted().toList();
+        return String.format(
+                Locale.ROOT,
+                "median %.1f%% (%.1f to %.1f)",
+                sorted.get(sorted.size() / 2),
+                sorted.get(0),
+                sorted.get(sorted.size() - 1));
     }
 
     /** Restores a base backup of {@code count} keys, and the segments of a tenth as many later puts. */
