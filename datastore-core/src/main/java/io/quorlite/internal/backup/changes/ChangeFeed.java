@@ -162,19 +162,23 @@ public final class ChangeFeed implements AutoCloseable {
         return marks.newestAfter(index, mark -> log.hasStored(mark.index(), mark.term()));
     }
 
-    /** Writes a segment that starts after the entry {@code index}. Returns null if there is no later entry. Does not close {@code out}. */
-    public @Nullable Written writeSegment(long index, OutputStream out) throws IOException {
+    /**
+     * Writes a segment that starts after the entry {@code index}. Returns null if there is no later entry. Does not close {@code out}.
+     *
+     * @param history an ID of the cluster's Raft log; a replay accepts only segments with the ID of its base backup
+     */
+    public @Nullable Written writeSegment(String history, long index, OutputStream out) throws IOException {
         if (index >= appliedIndex()) {
             return null;
         }
         AppliedMark last = awaitStored(marks.newest());
-        DataOutputStream data = begin(out, ChangeFormat.SEGMENT);
+        DataOutputStream data = begin(out, ChangeFormat.SEGMENT, history);
         long share = directory.staging().toFile().getUsableSpace() / SEGMENT_FREE_SHARE;
         return writeEntries(index, last, Math.max(1, Math.min(SEGMENT_BYTES_MAX, share)), data);
     }
 
     /** Writes a base backup, throttled while clients are writing. Only one call may be in progress. Does not close {@code out}. */
-    public Written writeBase(OutputStream out) throws IOException {
+    public Written writeBase(String history, OutputStream out) throws IOException {
         Path copy = directory.staging().resolve("base-backup-" + System.nanoTime());
         retainForBase(appliedIndex());
         try {
@@ -184,7 +188,7 @@ public final class ChangeFeed implements AutoCloseable {
             state.awaitVisible();
             marks.add(mark());
             AppliedMark last = marks.newest();
-            DataOutputStream data = begin(out, ChangeFormat.BASE);
+            DataOutputStream data = begin(out, ChangeFormat.BASE, history);
             long bytes = Files.size(copy);
             data.writeLong(bytes);
             transfer(copy, data);
@@ -221,7 +225,7 @@ public final class ChangeFeed implements AutoCloseable {
         return mark;
     }
 
-    private DataOutputStream begin(OutputStream out, String format) throws IOException {
+    private DataOutputStream begin(OutputStream out, String format, String history) throws IOException {
         MemberIdentity identity = directory.identity();
         String version = ChangeFeed.class.getPackage().getImplementationVersion();
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
@@ -230,6 +234,7 @@ public final class ChangeFeed implements AutoCloseable {
                 format,
                 new ChangeFormat.Origin(
                         identity.clusterId(),
+                        history,
                         identity.clusterToken(),
                         identity.name(),
                         Objects.requireNonNullElse(version, "development")));

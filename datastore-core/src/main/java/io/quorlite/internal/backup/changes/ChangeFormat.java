@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * segment  "quorlite-segment 1", origin, entries
  * base     "quorlite-base 1", origin, the snapshot's length and bytes, entries
- * origin   cluster id, cluster name, member name, version
+ * origin   cluster id, history id, cluster name, member name, version
  * entries  for each: 1, or 2 and the state hash after the entry; index, term, time, length, commands. Then 0.
  * </pre>
  */
@@ -28,8 +28,12 @@ final class ChangeFormat {
 
     private ChangeFormat() {}
 
-    /** The member that wrote a stream. */
-    record Origin(long clusterId, String clusterName, String member, String version) {}
+    /**
+     * The member that wrote a stream.
+     *
+     * @param history an ID of the Raft log, which differs between two clusters that have the same cluster ID
+     */
+    record Origin(long clusterId, String history, String clusterName, String member, String version) {}
 
     /**
      * A log entry in a stream.
@@ -43,6 +47,7 @@ final class ChangeFormat {
     static void writeHeader(DataOutputStream out, String format, Origin origin) throws IOException {
         out.writeUTF(format);
         out.writeLong(origin.clusterId());
+        out.writeUTF(origin.history());
         out.writeUTF(origin.clusterName());
         out.writeUTF(origin.member());
         out.writeUTF(origin.version());
@@ -54,7 +59,7 @@ final class ChangeFormat {
             throw new DamagedBackupException("it has the format '" + found.replaceAll("\\P{Print}", "?")
                     + "', but this version expects '" + format + "'");
         }
-        return new Origin(in.readLong(), in.readUTF(), in.readUTF(), in.readUTF());
+        return new Origin(in.readLong(), in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF());
     }
 
     /** Writes an entry, with the time of {@code mark}, the first mark at or after the entry. */

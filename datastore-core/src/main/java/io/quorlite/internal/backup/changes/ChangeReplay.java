@@ -103,7 +103,7 @@ public final class ChangeReplay implements AutoCloseable {
         DataInputStream in = buffered(segment);
         return guarded(() -> {
             Origin writer = ChangeFormat.readHeader(in, ChangeFormat.SEGMENT);
-            if (writer.clusterId() != origin.clusterId()) {
+            if (writer.clusterId() != origin.clusterId() || !writer.history().equals(origin.history())) {
                 throw new DamagedBackupException("it belongs to another cluster than the base backup");
             }
             origin = writer;

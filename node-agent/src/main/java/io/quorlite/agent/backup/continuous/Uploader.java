@@ -103,7 +103,7 @@ final class Uploader {
             return UnaryOperator.identity();
         }
         long firstIndex = progress.uploadedIndex() + 1;
-        Stored segment = store(firstIndex, out -> feed.writeSegment(firstIndex - 1, out));
+        Stored segment = store(firstIndex, out -> feed.writeSegment(state.history(), firstIndex - 1, out));
         if (segment == null) {
             return UnaryOperator.identity();
         }
@@ -178,7 +178,7 @@ final class Uploader {
     /** Uploads a base backup. Call it after {@link #uploadSegment} has succeeded. */
     UnaryOperator<UploadState> uploadBase(String history) throws IOException {
         TargetMarker marker = requireOwnTarget(history);
-        Stored base = Objects.requireNonNull(store(0, feed::writeBase));
+        Stored base = Objects.requireNonNull(store(0, out -> feed.writeBase(history, out)));
         log.info("base backup uploaded file={} revision={}", target.location(base.link.name()), base.link.revision());
         return onTarget(marker, progress -> progress.withBase(base.link, base.bytes));
     }

@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.agent.backup.format.Envelope;
 import io.quorlite.agent.backup.targets.BackupTarget;
 import io.quorlite.agent.error.AgentException;
 import io.quorlite.agent.error.ExitCode;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,6 +115,22 @@ class RecoveryTest {
         assertStopsAfterFirstMinute(
                 "The segment " + segment.toString().replaceFirst("-\\d{18}-.*", "-*") + " is missing.");
         assertThat(uploads.restore(RecoveryPoint.atTime(times.get(1)))).isEqualTo(data.get(1));
+    }
+
+    @Test
+    void rejectsSegmentOfAnotherHistoryWithSameClusterId() throws Exception {
+        Path segment = segmentOf(2);
+        ChainLink link = Objects.requireNonNull(
+                ChainLink.parse(uploads.directory.relativize(segment).toString()));
+        try (Datastore store = open();
+                ChangeFeed feed = store.openChangeFeed(() -> times.get(2));
+                OutputStream out =
+                        Envelope.of(null).wrap(Files.newOutputStream(segment), ChainLink.context(link.firstIndex()))) {
+            put(store, "later", "1");
+            assertThat(feed.writeSegment("another history", link.firstIndex() - 1, out))
+                    .isNotNull();
+        }
+        assertStopsAfterFirstMinute("The segment " + segment + " is corrupt: it belongs to another cluster");
     }
 
     private void assertStopsAfterFirstMinute(String problem) {
