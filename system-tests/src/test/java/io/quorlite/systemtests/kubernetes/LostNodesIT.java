@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -61,7 +62,7 @@ class LostNodesIT {
                     AgentNode uploader = cluster.node(
                             backupStatus(cluster.node(1)).get("node").getAsString());
                     AgentNode survivor = cluster.node(uploader == cluster.node(1) ? 2 : 1);
-                    List<ObjectVersion> shop = restoreDeletedNamespace(client, survivor);
+                    List<ObjectVersion> shop = restoreDeletedNamespace(client, survivor, cluster.folder());
 
                     uploader.kill();
                     long killedNanos = System.nanoTime();
@@ -75,7 +76,10 @@ class LostNodesIT {
                     writing = false;
                     restoreOnFreshHosts(cluster);
 
-                    assertNothingOldIsLost(load, lostNanos);
+                    Set<String> restored =
+                            list(load).stream().map(ObjectVersion::name).collect(Collectors.toSet());
+                    assertOnlyNewestWritesAreLost(restored);
+                    assertLossIsWithinLimit(restored, lostNanos);
                     assertThat(list(new ConfigMaps(client, "shop"))).isEqualTo(shop);
                     Waiting.until(
                             "a write",
@@ -153,7 +157,8 @@ class LostNodesIT {
     }
 
     /** Deletes a namespace and restores it, and returns its objects. */
-    private List<ObjectVersion> restoreDeletedNamespace(KubeClient client, AgentNode node) throws Exception {
+    private List<ObjectVersion> restoreDeletedNamespace(KubeClient client, AgentNode node, Path undoDirectory)
+            throws Exception {
         ConfigMaps shop = ConfigMaps.in(client, "shop");
         ObjectVersion prices = ConfigMaps.version(shop.create("prices", "old").expect(201));
         shop.create("stock", "12").expect(201);
@@ -172,7 +177,14 @@ class LostNodesIT {
                 () -> Instant.parse(backupStatus(node).get("latest").getAsString())
                         .isAfter(beforeMistake));
 
-        assertThat(node.ok(restore("--to-time", beforeMistake.toString(), "--namespace", "shop", "--yes"))
+        assertThat(node.ok(restore(
+                                "--to-time",
+                                beforeMistake.toString(),
+                                "--namespace",
+                                "shop",
+                                "--undo-dir",
+                                undoDirectory.toString(),
+                                "--yes"))
                         .out())
                 .contains("configmaps");
 
@@ -210,8 +222,17 @@ class LostNodesIT {
     }
 
     @SafetyVerdict
-    private void assertNothingOldIsLost(ConfigMaps load, long lostNanos) throws Exception {
-        List<String> restored = list(load).stream().map(ObjectVersion::name).toList();
+    private void assertOnlyNewestWritesAreLost(Set<String> restored) {
+        List<String> restoredAfterGap = acknowledgedNanos.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .dropWhile(restored::contains)
+                .filter(restored::contains)
+                .toList();
+        assertThat(restoredAfterGap).as("writes restored after a lost write").isEmpty();
+    }
+
+    private void assertLossIsWithinLimit(Set<String> restored, long lostNanos) {
         long oldestLostNanos = acknowledgedNanos.entrySet().stream()
                 .filter(write -> !restored.contains(write.getKey()))
                 .mapToLong(write -> lostNanos - write.getValue())
@@ -220,7 +241,9 @@ class LostNodesIT {
         System.out.printf(
                 "%d of %d writes restored; the oldest lost write was %d ms old%n",
                 restored.size(), acknowledgedNanos.size(), oldestLostNanos / 1_000_000);
-        assertThat(restored).containsAll(acknowledgedBefore(lostNanos - LOSS_MAX.toNanos()));
+        assertThat(Duration.ofNanos(oldestLostNanos))
+                .as("the age of the oldest lost write")
+                .isLessThanOrEqualTo(LOSS_MAX);
     }
 
     /** Returns the first consistent list that succeeds. An API server rejects lists while it reconnects or refills its cache. */

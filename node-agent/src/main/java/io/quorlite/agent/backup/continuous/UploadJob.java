@@ -22,6 +22,7 @@ final class UploadJob {
     private final Runnable finished;
     private final IntFunction<Duration> backoff;
     private final UploadState.Task task;
+    private final String name;
     private @Nullable Future<UnaryOperator<UploadState>> running;
     private boolean abandoned;
     private boolean succeeded;
@@ -33,14 +34,21 @@ final class UploadJob {
     /**
      * Creates an idle job.
      *
+     * @param name the job's name in log messages
      * @param finished runs after each upload
      * @param backoff gives the pause after a number of consecutive failures
      */
-    UploadJob(UploadState.Task task, ExecutorService threads, Runnable finished, IntFunction<Duration> backoff) {
+    UploadJob(
+            UploadState.Task task,
+            String name,
+            ExecutorService threads,
+            Runnable finished,
+            IntFunction<Duration> backoff) {
         this.threads = threads;
         this.finished = finished;
         this.backoff = backoff;
         this.task = task;
+        this.name = name;
     }
 
     boolean isRunning() {
@@ -94,7 +102,7 @@ final class UploadJob {
         try {
             UploadState changed = done.get().apply(state);
             if (!loggedProblem.isEmpty()) {
-                log.info("the continuous backup works again");
+                log.info("{} works again", name);
             }
             succeeded = true;
             failures = 0;
@@ -114,9 +122,9 @@ final class UploadJob {
                 ErrorTranslator.describe(cause).replaceAll("\\p{Cntrl}", "?").replaceFirst("\\.$", "");
         String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
         if (loggedProblem.isEmpty()) {
-            log.warn("the continuous backup failed, and is retried with backoff: {}", problem);
+            log.warn("{} failed, and is retried with backoff: {}", name, problem);
         }
-        log.debug("an upload of the continuous backup failed", cause);
+        log.debug("{} failed", name, cause);
         loggedProblem = problem;
         return problem;
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A member's part in the continuous backup. As the uploader, it starts the uploads that are due and publishes the {@link UploadState}. Otherwise
- * it retains the log that is not yet uploaded, and takes over if the published state stops changing while work remains.
+ * it retains the log that is not yet uploaded, prepares for a takeover, and takes over if the published state stops changing while work remains.
  *
  * <p>A member acts on its own copy of the state and never waits for the record to commit, so the last changes are uploaded even without a
  * quorum. The loop's thread does no network I/O, and all mutable fields belong to that thread.
@@ -60,6 +60,7 @@ final class UploadLoop {
     private final UploadJob bases;
     private final UploadJob ca;
     private final UploadJob pruning;
+    private final UploadJob preparation;
     private volatile boolean stopping;
 
     private boolean caughtUp;
@@ -67,6 +68,8 @@ final class UploadLoop {
     private long workNanos; // since when the record has not changed although work remains
     private long leaveToOthersNanos =
             System.nanoTime(); // until when this member does not take over, after its own failure
+
+    private long prepareNanos = System.nanoTime(); // when this standby may next check the target
 
     private volatile @Nullable UploadState own; // null unless this member is the uploader
     private long claimedOverVersion;
@@ -100,10 +103,12 @@ final class UploadLoop {
         this.bases = job(Task.BASE, timing::baseBackoff);
         this.ca = job(Task.CA, timing::baseBackoff);
         this.pruning = job(Task.PRUNE, timing::baseBackoff);
+        this.preparation = new UploadJob(
+                Task.SEGMENT, "this standby's check of the backup target", uploads, () -> {}, timing::baseBackoff);
     }
 
     private UploadJob job(Task task, IntFunction<Duration> backoff) {
-        return new UploadJob(task, uploads, () -> LockSupport.unpark(thread), backoff);
+        return new UploadJob(task, "the continuous backup", uploads, () -> LockSupport.unpark(thread), backoff);
     }
 
     private List<UploadJob> jobs() {
@@ -165,8 +170,24 @@ final class UploadLoop {
         UploadState state = own;
         if (state != null) {
             upload(state, shared, version, now);
+        } else {
+            prepare(shared, now);
         }
         retain(Objects.requireNonNullElse(own, shared));
+    }
+
+    /** Checks the target until one check has found this cluster's backup there. A failure is only logged. */
+    private void prepare(UploadState shared, long now) throws InterruptedException {
+        var unused = preparation.collect(shared, now);
+        if (!stopping && !isPrepared() && preparation.isReady(now) && now - prepareNanos >= 0) {
+            prepareNanos = now + timing.heartbeat().toNanos();
+            preparation.start(now, () -> uploader.prepare(shared.history()));
+        }
+    }
+
+    /** Returns whether this member has checked the target, and can take over without a cold start. */
+    boolean isPrepared() {
+        return uploader.isPrepared();
     }
 
     private void retain(@Nullable UploadState state) {
@@ -195,7 +216,10 @@ final class UploadLoop {
             workNanos = now;
             return false;
         }
-        int rank = candidates.indexOf(self.member());
+        int rank = (int) candidates.stream()
+                .takeWhile(member -> !member.equals(self.member()))
+                .filter(member -> !shared.isUploadedBy(member))
+                .count();
         Duration delay = vacant && hasLog ? timing.claim(rank) : timing.takeover(rank, hasLog);
         return now - workNanos >= delay.toNanos() && now - leaveToOthersNanos >= 0;
     }

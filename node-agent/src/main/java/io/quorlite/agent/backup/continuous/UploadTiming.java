@@ -33,9 +33,9 @@ record UploadTiming(Duration interval, Duration retention) {
     }
 
     /**
-     * Returns how long a member watches work remain undone before it takes over: 7 to 9 s by default.
+     * Returns how long a member watches work remain undone before it takes over: 7 s by default, and 1 s more for each rank.
      *
-     * @param rank the member's place among the candidates, from 0
+     * @param rank the member's place among the candidates other than the uploader, from 0
      * @param hasLog whether the member's log still has the entries that are not uploaded; if not, other members go first
      */
     Duration takeover(int rank, boolean hasLog) {

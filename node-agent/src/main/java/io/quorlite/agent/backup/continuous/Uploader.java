@@ -53,6 +53,7 @@ final class Uploader {
     private final InstantSource clock;
     private @Nullable Envelope envelope; // guarded by this
     private volatile @Nullable TargetMarker verified;
+    private volatile boolean prepared;
     private volatile byte @Nullable [] storedCa;
 
     Uploader(
@@ -114,13 +115,35 @@ final class Uploader {
         return onTarget(marker, changed -> changed.withSegment(segment.link, segment.bytes));
     }
 
-    private TargetMarker requireOwnTarget(String history) throws IOException {
-        TargetMarker marker;
+    /**
+     * Checks that this member could take over, without writing to the target. Doing so loads the target's client and derives the encryption
+     * key, which on a busy machine would otherwise delay the first upload after a takeover by many seconds.
+     */
+    UnaryOperator<UploadState> prepare(String history) throws IOException {
+        TargetMarker marker = readMarker();
+        if (marker != null) {
+            requireOwn(marker, history);
+            envelope().wrap(OutputStream.nullOutputStream(), TargetMarker.NAME).close();
+            prepared = true;
+        }
+        return UnaryOperator.identity();
+    }
+
+    /** Returns whether {@link #prepare} has found this cluster's backup in the target. */
+    boolean isPrepared() {
+        return prepared;
+    }
+
+    private @Nullable TargetMarker readMarker() throws IOException {
         try {
-            marker = TargetMarker.read(target);
+            return TargetMarker.read(target);
         } catch (DamagedBackupException e) {
             throw new IOException(e.getMessage() + USE_ANOTHER, e);
         }
+    }
+
+    private TargetMarker requireOwnTarget(String history) throws IOException {
+        TargetMarker marker = readMarker();
         if (marker == null) {
             if (Chains.in(target).lastIndex() > 0) {
                 throw new IOException(target.location("") + " has the objects of a continuous backup, but its "
@@ -133,6 +156,11 @@ final class Uploader {
         if (marker == null) {
             throw new IOException(target.location(TargetMarker.NAME) + " was written, but cannot be read back");
         }
+        requireOwn(marker, history);
+        return marker;
+    }
+
+    private void requireOwn(TargetMarker marker, String history) throws IOException {
         if (!marker.cluster().equals(clusterId)) {
             throw new IOException(target.location("") + " holds the continuous backup of another cluster, "
                     + marker.cluster() + USE_ANOTHER);
@@ -145,7 +173,6 @@ final class Uploader {
         if (!marker.equals(verified)) {
             requireSamePassphrase(marker);
         }
-        return marker;
     }
 
     /** Rejects another passphrase than the target's, because no single passphrase could then restore a chain. */

@@ -24,7 +24,7 @@ final class EnvelopeCipher {
     /** The iteration count that OWASP recommends for PBKDF2 with HMAC-SHA-256. */
     static final int ITERATIONS = 600_000;
 
-    /** The number of keys cached for reading. Each process that has written to a target contributes one key. */
+    /** The number of keys cached for reading. */
     static final int CACHED_KEYS_MAX = 256;
 
     private static final int KEY_BYTES = 32;
@@ -49,7 +49,7 @@ final class EnvelopeCipher {
         this.iterations = iterations;
     }
 
-    /** Returns the header of every stream that this instance encrypts. The first call derives the key. */
+    /** Returns the header of every stream that this instance encrypts. Derives a key, unless this instance has already used one. */
     EnvelopeHeader header() {
         return writingKey().header();
     }
@@ -67,6 +67,7 @@ final class EnvelopeCipher {
         if (!key.header().equals(header)) {
             throw new WrongPassphraseException();
         }
+        adopt(key);
         try {
             return key.aead().newDecryptingStream(in, associatedData);
         } catch (GeneralSecurityException e) {
@@ -77,6 +78,13 @@ final class EnvelopeCipher {
     /** Returns how often this instance has run PBKDF2. */
     synchronized int derivations() {
         return derivations;
+    }
+
+    /** Makes the first key that was read the writing key, so that all writers of a target share one key, which a reader derives once. */
+    private synchronized void adopt(DerivedKey key) {
+        if (writingKey == null && key.header().iterations() == iterations) {
+            writingKey = key;
+        }
     }
 
     private synchronized DerivedKey writingKey() {

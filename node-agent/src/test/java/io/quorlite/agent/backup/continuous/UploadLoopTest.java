@@ -289,6 +289,26 @@ class UploadLoopTest {
         }
     }
 
+    @Test
+    void standbyDerivesItsKeyBeforeTheTakeover() throws Exception {
+        Path passphrase = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
+        uploads.passphraseFile = passphrase;
+        try (LoopbackCluster cluster = new LoopbackCluster(temp.resolve("cluster"), config -> {}).startAll()) {
+            Datastore uploader = cluster.member(0);
+            uploads.start("n0", uploader);
+            uploads.awaitUploaded(uploader);
+            uploads.start("n1", cluster.member(1));
+            await("the standby's check of the target", () -> uploads.isPrepared("n1"));
+
+            Files.delete(passphrase);
+            uploads.kill("n0");
+            put(uploader, "a", "1");
+            uploads.awaitUploaded(uploader);
+            assertThat(uploads.status(uploader).node()).isEqualTo("n1");
+            uploads.close();
+        }
+    }
+
     private static void copyTree(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {

@@ -80,6 +80,10 @@ final class UploadingMembers implements AutoCloseable {
         return Objects.requireNonNull(targets.get(node));
     }
 
+    boolean isPrepared(String node) {
+        return Objects.requireNonNull(loops.get(node)).isPrepared();
+    }
+
     void stop(String node) {
         Objects.requireNonNull(loops.remove(node)).stop();
     }

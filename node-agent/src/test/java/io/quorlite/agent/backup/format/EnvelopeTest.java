@@ -150,6 +150,20 @@ class EnvelopeTest {
         assertThat(reader.derivations()).isEqualTo(EnvelopeCipher.CACHED_KEYS_MAX + 2);
     }
 
+    @Test
+    void writesWithTheFirstKeyThatItHasRead() throws IOException {
+        EnvelopeCipher first = cipher("the right passphrase");
+        EnvelopeCipher second = cipher("the right passphrase");
+        byte[] foreign = wrap(new Envelope(cipher("another passphrase")), TEXT);
+        assertThatThrownBy(() -> unwrap(new Envelope(second), foreign)).isInstanceOf(WrongPassphraseException.class);
+        unwrap(new Envelope(second), wrap(new Envelope(first), TEXT));
+
+        assertThat(unwrap(new Envelope(first), wrap(new Envelope(second), TEXT)))
+                .isEqualTo(TEXT);
+        assertThat(first.derivations()).isEqualTo(1);
+        assertThat(second.derivations()).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void closesTheUnderlyingStreamOnce(boolean encrypted) throws IOException {
