@@ -78,7 +78,7 @@ class LostNodesIT {
 
                     Set<String> restored =
                             list(load).stream().map(ObjectVersion::name).collect(Collectors.toSet());
-                    assertOnlyNewestWritesAreLost(restored);
+                    assertOnlyNewestWritesAreLost(restored, lostNanos);
                     assertLossIsWithinLimit(restored, lostNanos);
                     assertThat(list(new ConfigMaps(client, "shop"))).isEqualTo(shop);
                     Waiting.until(
@@ -222,8 +222,10 @@ class LostNodesIT {
     }
 
     @SafetyVerdict
-    private void assertOnlyNewestWritesAreLost(Set<String> restored) {
+    private void assertOnlyNewestWritesAreLost(Set<String> restored, long lostNanos) {
+        // the API server can complete a write that was in flight during the loss on the restored cluster
         List<String> restoredAfterGap = acknowledgedNanos.entrySet().stream()
+                .filter(write -> write.getValue() - lostNanos < 0)
                 .sorted(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .dropWhile(restored::contains)
