@@ -234,6 +234,7 @@ class LostNodesIT {
         assertThat(restoredAfterGap).as("writes restored after a lost write").isEmpty();
     }
 
+    @SafetyVerdict
     private void assertLossIsWithinLimit(Set<String> restored, long lostNanos) {
         long oldestLostNanos = acknowledgedNanos.entrySet().stream()
                 .filter(write -> !restored.contains(write.getKey()))
