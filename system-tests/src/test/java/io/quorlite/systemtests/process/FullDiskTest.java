@@ -40,12 +40,12 @@ import org.opentest4j.TestAbortedException;
 class FullDiskTest {
     private static final int NO_SPACE = 14;
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[100 << 10]);
 
     @TempDir
     Path folder;
 
     private final TreeSet<String> acknowledged = new TreeSet<>();
+    private ByteString value = ByteString.copyFrom(new byte[100 << 10]);
     private LoopDisk disk;
     private ProcessCluster cluster;
     private int written;
@@ -99,7 +99,7 @@ class FullDiskTest {
 
     @Test
     void servesReadsRestartsAndRecoversAfterOtherProcessFillsDisk() throws Exception {
-        Path reserve = putSomeAndAwaitReserve();
+        Path reserve = putAndAwaitReserve(20);
 
         disk.fill(5 << 20);
         Waiting.until("the alarm", LIMIT, () -> alarms() == 1);
@@ -122,10 +122,27 @@ class FullDiskTest {
         Waiting.until("a whole reserve again", LIMIT, () -> Files.size(reserve) == 4 << 20);
     }
 
+    /** A node checkpoints its WAL when the disk becomes nearly full, which makes the database file grow. */
+    @Test
+    void keepsRunningIfCheckpointRunsOutOfSpace() throws Exception {
+        value = ByteString.copyFrom(new byte[8 << 10]); // small writes stay in the WAL for a long time
+        Path reserve = putAndAwaitReserve(400);
+
+        disk.fill(2200 << 10); // just too much for a release of the reserve
+        Waiting.until("the checkpoint to use up the free space", LIMIT, () -> Files.size(reserve) < 4 << 20);
+
+        assertThat(put("refused")).isFalse();
+        everythingIsThere();
+        delete("k3");
+        cluster.node(0).kill();
+        cluster.startAll();
+        everythingIsThere();
+    }
+
     /** A write in flight may then run out of space, which stops the node. */
     @Test
     void suddenlyFullDiskCausesAtMostARestart() throws Exception {
-        putSomeAndAwaitReserve();
+        putAndAwaitReserve(20);
 
         disk.fill(0);
         Waiting.until("the alarm, and all that was acknowledged", LIMIT, () -> {
@@ -139,8 +156,8 @@ class FullDiskTest {
         everythingIsThere();
     }
 
-    private Path putSomeAndAwaitReserve() throws Exception {
-        for (int i = 0; i < 20; i++) {
+    private Path putAndAwaitReserve(int keys) throws Exception {
+        for (int i = 0; i < keys; i++) {
             assertThat(put("k" + i)).isTrue();
         }
         Path reserve = cluster.node(0).dataDirectory().resolve("reserve");
@@ -190,7 +207,7 @@ class FullDiskTest {
             cluster.kv(0)
                     .put(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8(key))
-                            .setValue(VALUE)
+                            .setValue(value)
                             .build());
             acknowledged.add(key);
             written++;
@@ -264,7 +281,7 @@ class FullDiskTest {
                         .build())
                 .getKvsList()
                 .stream()
-                .filter(kv -> kv.getValue().equals(VALUE))
+                .filter(kv -> kv.getValue().equals(value))
                 .map(KeyValue::getKey)
                 .map(ByteString::toStringUtf8)
                 .toList();

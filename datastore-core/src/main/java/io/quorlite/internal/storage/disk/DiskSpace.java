@@ -200,12 +200,18 @@ public final class DiskSpace {
             // before notifying the listener, whose switch to a space-saving mode initially needs some space
             maintainReserve(free);
             if (status.isFull() != before.isFull()) {
-                onMaintenance(() -> fullListener.accept(status.isFull()));
+                onMaintenance(this::notifyListener);
             }
         } catch (IOException e) {
             // If the disk has failed, the next write reports it.
             log.debug("{} cannot determine its free disk space", name, e);
         }
+    }
+
+    /** Calls the listener. Its checkpoint can use up the free space, so the reserve file is released before any queued task writes. */
+    private void notifyListener() {
+        fullListener.accept(status.isFull());
+        resizeReserve(() -> shrinkReserveIfNeeded(volume.freeBytes()));
     }
 
     /**
@@ -225,20 +231,27 @@ public final class DiskSpace {
     }
 
     private void maintainReserve(long free) {
-        if (free < limits.releaseReserveBytes() && reservedBytes > limits.startBytes()) {
-            onReserve(() -> {
-                log.warn(
-                        "{} is releasing space from its reserve file (preallocated emergency space): only {} is free"
-                                + " on the disk",
-                        name,
-                        formatBytes(free));
-                reserve.shrink(limits.startBytes());
-            });
+        if (needsReserve(free)) {
+            onReserve(() -> shrinkReserveIfNeeded(free));
         } else if (polls > pollsBeforeReserve
                 && missingBytes() > 0
                 && !status.isFull()
                 && free - missingBytes() > limits.growthBytes()) {
             onReserve(this::growReserve);
+        }
+    }
+
+    private boolean needsReserve(long free) {
+        return free < limits.releaseReserveBytes() && reservedBytes > limits.startBytes();
+    }
+
+    private void shrinkReserveIfNeeded(long free) throws IOException {
+        if (needsReserve(free)) {
+            log.warn(
+                    "{} is releasing space from its reserve file (preallocated emergency space): only {} is free on the disk",
+                    name,
+                    formatBytes(free));
+            reserve.shrink(limits.startBytes());
         }
     }
 
@@ -279,21 +292,25 @@ public final class DiskSpace {
         if (resizingReserve.compareAndSet(false, true)) {
             onMaintenance(() -> {
                 try {
-                    task.run();
-                    reserveFailureLogged = false;
-                } catch (IOException e) {
-                    if (!reserveFailureLogged) {
-                        log.warn(
-                                "{} cannot resize the reserve file that it keeps for a full disk: {}",
-                                name,
-                                e.toString());
-                    }
-                    reserveFailureLogged = true;
+                    resizeReserve(task);
                 } finally {
-                    reservedBytes = sizeOfReserve();
                     resizingReserve.set(false);
                 }
             });
+        }
+    }
+
+    private void resizeReserve(ReserveTask task) {
+        try {
+            task.run();
+            reserveFailureLogged = false;
+        } catch (IOException e) {
+            if (!reserveFailureLogged) {
+                log.warn("{} cannot resize the reserve file that it keeps for a full disk: {}", name, e.toString());
+            }
+            reserveFailureLogged = true;
+        } finally {
+            reservedBytes = sizeOfReserve();
         }
     }
 

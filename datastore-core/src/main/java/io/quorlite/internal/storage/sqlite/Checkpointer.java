@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * Checkpoints SQLite's WAL into the database file on a background thread with its own connection, and syncs both files
@@ -155,7 +156,7 @@ public final class Checkpointer implements AutoCloseable {
      * Checkpoints and truncates the WAL, which also releases unused space at the end of the database file. Later
      * batches grow the WAL again. Only the writer thread may call this, between batches.
      *
-     * @return false if an older reader prevented it
+     * @return false if an older reader or a full disk prevented it
      */
     public boolean truncateWal() {
         running.lock();
@@ -221,7 +222,7 @@ public final class Checkpointer implements AutoCloseable {
      * Checkpoints the whole WAL and resets it, so that the next transaction writes from its start. The caller must hold
      * the lock {@link #running}, which this method releases.
      *
-     * @return false if an older reader prevented the reset
+     * @return false if an older reader or a full disk prevented the reset
      */
     private boolean restart(int waitMillis) {
         return restart(waitMillis, false);
@@ -240,7 +241,8 @@ public final class Checkpointer implements AutoCloseable {
                 writer.setBusyTimeout(busyMillis);
             }
         } catch (SQLException e) {
-            throw StorageException.of("resetting the WAL", e);
+            throwUnlessDiskIsFull("resetting the WAL", e);
+            return false;
         } finally {
             resetGuard.checkpointEnded();
             running.unlock();
@@ -294,7 +296,7 @@ public final class Checkpointer implements AutoCloseable {
         return durable;
     }
 
-    /** Runs a passive checkpoint. Returns the number of frames in the WAL, checkpointed or not; 0 if the checkpoint was skipped. */
+    /** Runs a passive checkpoint. Returns the number of frames in the WAL, checkpointed or not; 0 if the checkpoint was skipped or the disk is full. */
     private long checkpoint() {
         running.lock();
         try {
@@ -311,9 +313,20 @@ public final class Checkpointer implements AutoCloseable {
             }
             return result.getLong(2);
         } catch (SQLException e) {
-            throw StorageException.of("checkpointing the WAL", e);
+            throwUnlessDiskIsFull("checkpointing the WAL", e);
+            return 0;
         } finally {
             resetGuard.checkpointEnded();
+        }
+    }
+
+    /**
+     * Tolerates a checkpoint that could not grow the database file. The WAL then keeps its frames, and a later checkpoint copies them
+     * again. SQLite reports a failed sync with another code.
+     */
+    private static void throwUnlessDiskIsFull(String attempted, SQLException error) {
+        if (error.getErrorCode() != SQLiteErrorCode.SQLITE_FULL.code) {
+            throw StorageException.of(attempted, error);
         }
     }
 

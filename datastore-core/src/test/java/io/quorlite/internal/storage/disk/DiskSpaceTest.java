@@ -92,6 +92,21 @@ class DiskSpaceTest {
     }
 
     @Test
+    void releasesReserveAtOnceIfListenerUsesUpFreeSpace() throws Exception {
+        SpaceReserve reserve = new SpaceReserve(temp);
+        DiskSpace disk = new DiskSpace("n", volume, reserve, Runnable::run, full -> volume.free = 0);
+        SpaceLimits limits = SpaceLimits.of(volume.totalBytes());
+        for (int i = 0; i < 50; i++) {
+            disk.tick();
+        }
+
+        volume.free = limits.growthBytes() - 1;
+        disk.tick();
+
+        assertThat(reserve.bytes()).isEqualTo(limits.startBytes());
+    }
+
+    @Test
     void createsReserveAndReleasesAllButStartupShareWhenFull() throws Exception {
         List<Boolean> thrift = new ArrayList<>();
         SpaceReserve reserve = new SpaceReserve(temp);
