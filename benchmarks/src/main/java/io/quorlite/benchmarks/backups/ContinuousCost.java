@@ -35,6 +35,11 @@ public final class ContinuousCost implements Callable<Integer> {
     private static final double RAMP_SECONDS = 5;
     private static final long WAIT_SECONDS_MAX = 900;
 
+    /** Longer than the 2.5 s between two checks of the target by a standby. */
+    private static final long IDLE_SECONDS = 3;
+
+    private static final long IDLE_TICKS_MAX = 5;
+
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
@@ -43,7 +48,7 @@ public final class ContinuousCost implements Callable<Integer> {
 
     @Option(
             names = "--pairs",
-            defaultValue = "5",
+            defaultValue = "7",
             description = "Sets the number of paired throughput measurements (default: ${DEFAULT-VALUE}).")
     private int pairs;
 
@@ -55,7 +60,7 @@ public final class ContinuousCost implements Callable<Integer> {
 
     @Option(
             names = "--warm-up",
-            defaultValue = "180",
+            defaultValue = "360",
             description = "Sets the seconds of load before the first measurement (default: ${DEFAULT-VALUE}).")
     private double warmUpSeconds;
 
@@ -133,6 +138,7 @@ public final class ContinuousCost implements Callable<Integer> {
         if (on) {
             setTarget(NODES, target);
         }
+        awaitIdleBackup();
         var unusedRamp = puts.run(IN_FLIGHT, RAMP_SECONDS);
         long allBefore = cpuTicks("");
         long backupBefore = cpuTicks("backup-");
@@ -145,6 +151,18 @@ public final class ContinuousCost implements Callable<Integer> {
             delete(target);
         }
         return sample;
+    }
+
+    /** Waits for the work that a new target causes only once, such as the standbys' key derivation. */
+    private void awaitIdleBackup() throws IOException, InterruptedException {
+        for (long waited = 0; waited < WAIT_SECONDS_MAX; waited += IDLE_SECONDS) {
+            long before = cpuTicks("backup-");
+            TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+            if (cpuTicks("backup-") - before <= IDLE_TICKS_MAX) {
+                return;
+            }
+        }
+        throw new IOException("the continuous backup did not become idle within " + WAIT_SECONDS_MAX + " s");
     }
 
     private long cpuTicks(String threadPrefix) throws IOException {
