@@ -3,7 +3,6 @@ package io.quorlite.internal.storage.sqlite;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -86,7 +85,6 @@ public final class Checkpointer implements AutoCloseable {
     private final LongSupplier appliedIndex;
     private final Consumer<Throwable> fatal;
     private final Connection connection;
-    private final PreparedStatement passive;
     private final long frameBytes;
     private final WalResetGuard resetGuard;
     private final ExecutorService threads;
@@ -134,7 +132,6 @@ public final class Checkpointer implements AutoCloseable {
         this.appliedIndex = appliedIndex;
         this.fatal = fatal;
         this.connection = database.openCheckpointer();
-        this.passive = connection.prepareStatement("PRAGMA wal_checkpoint(PASSIVE)");
         this.frameBytes = DatabasePages.bytes(connection) + FRAME_HEADER_BYTES;
         this.threads = threads;
         this.resetGuard = new WalResetGuard(connection.getMetaData().getDatabaseProductVersion());
@@ -307,7 +304,9 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     private long runPassive() {
-        try (ResultSet result = passive.executeQuery()) {
+        // not a reused statement, because the driver closes a prepared statement that has failed with SQLITE_FULL
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("PRAGMA wal_checkpoint(PASSIVE)")) {
             if (!result.next()) {
                 throw new SQLException("PRAGMA wal_checkpoint returned no row");
             }
