@@ -207,7 +207,17 @@ class RebuildTest {
         change(database);
         cluster.startAll();
         Datastore sound = cluster.member((victim + 1) % LoopbackCluster.SIZE);
-        put(sound, "after", "1");
+        long revision = put(sound, "after", "1");
+        // without the third member's hashes, the leader would at first name the wrong member
+        await(
+                "the write on all members",
+                () -> cluster.members().stream()
+                        .allMatch(member -> member.status().revision() >= revision));
+        for (Datastore member : cluster.members()) {
+            if (!member.status().replication().isLeader()) {
+                get(DatastoreAccess.node(member).integrity().check().reportToLeader());
+            }
+        }
 
         await("alarm", () -> {
             tick();
