@@ -206,7 +206,7 @@ public final class MemberNode implements AutoCloseable {
                 WatchLimits.DEFAULT,
                 state.revision());
         this.progress = new WatchProgress(hub, threads.timer(), failure);
-        this.sweep = new CompactionSweep(state, threads.maintenance(), failure);
+        this.sweep = new CompactionSweep(state, threads.maintenance(), environment.nanoClock(), failure);
         this.defragmentation =
                 new Defragmentation(state, () -> health.disk().status().isFull(), threads.maintenance(), failure);
         this.reads = new ReadPath(

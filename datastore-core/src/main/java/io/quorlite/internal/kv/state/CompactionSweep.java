@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,18 +53,22 @@ public final class CompactionSweep {
 
     private final StoreState state;
     private final ScheduledExecutorService maintenance;
+    private final LongSupplier nanoClock;
     private final Consumer<Throwable> fatal;
     private final List<CompletableFuture<Void>> waiters = new ArrayList<>(); // guarded by this
     private boolean scheduled; // guarded by this
     private boolean again; // guarded by this
     private boolean lagging; // guarded by this
     private long revisionSeen; // this and seenNanos are used only by the maintenance thread
-    private long seenNanos = System.nanoTime();
+    private long seenNanos;
 
-    public CompactionSweep(StoreState state, ScheduledExecutorService maintenance, Consumer<Throwable> fatal) {
+    public CompactionSweep(
+            StoreState state, ScheduledExecutorService maintenance, LongSupplier nanoClock, Consumer<Throwable> fatal) {
         this.state = state;
         this.maintenance = maintenance;
+        this.nanoClock = nanoClock;
         this.fatal = fatal;
+        this.seenNanos = nanoClock.getAsLong();
     }
 
     /**
@@ -138,7 +143,7 @@ public final class CompactionSweep {
 
     private long pauseNanos(Slice slice) {
         long written = slice.revision - revisionSeen;
-        long now = System.nanoTime();
+        long now = nanoClock.getAsLong();
         long elapsed = now - seenNanos;
         revisionSeen = slice.revision;
         seenNanos = now;
@@ -149,16 +154,16 @@ public final class CompactionSweep {
      * One deletion step, which removes a limited number of obsolete rows. Records its duration, the current revision
      * and whether rows remain.
      */
-    private static final class Slice implements StoreState.Batch {
+    private final class Slice implements StoreState.Batch {
         private boolean pending;
         private long nanos;
         private long revision;
 
         @Override
         public void write(Store store, KvStateMachine machine) {
-            long start = System.nanoTime(); // measured here to exclude the wait for the write lock
+            long start = nanoClock.getAsLong(); // measured here to exclude the wait for the write lock
             pending = store.isCompactionPending() && !store.compactStep(SLICE_ROWS_MAX);
-            nanos = System.nanoTime() - start;
+            nanos = nanoClock.getAsLong() - start;
             revision = store.position().revision();
         }
     }

@@ -36,7 +36,7 @@ final class CompactionSweepTest {
     void open() throws IOException {
         Files.createDirectories(directory.resolve("db"));
         state = new StoreState(SqliteStore.FACTORY, directory.resolve("quorlite.db"), 1, 1, failures::add);
-        sweep = new CompactionSweep(state, steps, failures::add);
+        sweep = new CompactionSweep(state, steps, System::nanoTime, failures::add);
         for (int i = 0; i < VERSIONS; i++) {
             put();
         }
