@@ -54,12 +54,13 @@ class DatastoreSimulationTest {
         return (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.quorlite.internal");
     }
 
-    @Test
-    void sameSeedProducesSameTrace() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sameSeedProducesSameTrace(boolean sqlite) {
         for (long seed = 1; seed <= 5; seed++) {
-            List<String> once = DatastoreSimulation.run(seed, SimulationMutant.NONE, false, true)
+            List<String> once = DatastoreSimulation.run(seed, SimulationMutant.NONE, sqlite, true)
                     .trace();
-            List<String> again = DatastoreSimulation.run(seed, SimulationMutant.NONE, false, true)
+            List<String> again = DatastoreSimulation.run(seed, SimulationMutant.NONE, sqlite, true)
                     .trace();
             assertThat(once).hasSizeGreaterThan(100).isEqualTo(again);
         }
@@ -94,6 +95,18 @@ class DatastoreSimulationTest {
             revision = Math.max(revision, outcome.revision());
         }
         assertThat(revision).as("the highest revision of all runs").isGreaterThan(SimulatedRestore.REVISION);
+    }
+
+    /**
+     * Runs the seeds that failed in the past. A snapshot is requested from a member that replays its log (96), or that
+     * has only the first chunks of a commit group (111).
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {96, 111})
+    void restoresBackupWithSeed(long seed, @TempDir Path folder) throws IOException {
+        SimulatedBackup backup = SimulatedBackup.create(folder, false);
+
+        assertThat(DatastoreSimulation.runWithRestore(seed, backup).breaches()).isEmpty();
     }
 
     /** Guards against a workload that no longer reaches both outcomes of a result that exceeds the heap. */

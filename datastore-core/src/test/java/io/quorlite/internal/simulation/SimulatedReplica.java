@@ -82,6 +82,10 @@ final class SimulatedReplica implements Replica {
         if (source == null || source == member || source.replica().appliedIndex() <= appliedIndex()) {
             return;
         }
+        if (source.replica().snapshotNeedsMoreEntries()) {
+            member.requestSnapshot(); // retried with the next entries
+            return;
+        }
         Path copy = member.nextSnapshotPath();
         try {
             DatabaseCopy made = source.replica().copyTo(copy);
@@ -92,6 +96,18 @@ final class SimulatedReplica implements Replica {
             throw new UncheckedIOException(e);
         }
         reached();
+    }
+
+    /**
+     * Returns whether a snapshot of this member would wait for its apply thread, which would block the simulation's only
+     * thread. A snapshot waits while the log is replayed to an SQL database, and for the last chunk of a commit group.
+     */
+    private boolean snapshotNeedsMoreEntries() {
+        return completeIndex() < appliedIndex()
+                || !DatastoreAccess.node(member.store())
+                        .state()
+                        .sqlIncompleteGroups()
+                        .isEmpty();
     }
 
     @Override
