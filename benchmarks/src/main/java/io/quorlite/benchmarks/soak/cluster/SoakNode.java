@@ -2,6 +2,7 @@ package io.quorlite.benchmarks.soak.cluster;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,7 +114,13 @@ public final class SoakNode {
      * Returns whether the process is this node, because the PID that a killed node left behind may have been reused.
      */
     private boolean isNode(ProcessHandle process) {
-        return process.info().commandLine().orElse("").contains(directory().toString());
+        try { // ProcessHandle.Info has only the first 4,096 bytes, which a release archive's class path fills
+            byte[] commandLine = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline"));
+            return new String(commandLine, StandardCharsets.UTF_8)
+                    .contains(directory().toString());
+        } catch (IOException exited) {
+            return false;
+        }
     }
 
     /** Runs a {@code node-agent} command on this node's data directory and returns its output. */
