@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks;
 
+import io.quorlite.benchmarks.headline.Headline;
 import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.MarkdownTable;
 import io.quorlite.benchmarks.report.Reports;
@@ -14,25 +15,41 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /**
  * The {@code compare} benchmark: measures Quorlite and etcd alternately on the same disk, prints a table, and writes
  * JSON and HTML reports.
  */
-@Command(name = "compare", mixinStandardHelpOptions = true, description = "Measures Quorlite and etcd side by side.")
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Measures Quorlite and etcd side by side.",
+            "Without --nodes and --rows, runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 8 minutes for each pair, and needs Go and openssl."
+        })
 public final class CompareBenchmark implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
     @Option(
             names = "--etcd",
-            description = "Sets the path of the etcd executable. Without it, only Quorlite is measured.")
+            description = "Sets the etcd executable to measure (default: Debian's, which .ci/install-etcd unpacks).")
     private @Nullable Path etcd;
+
+    /** The etcd that the launcher found. Without any etcd, only Quorlite is measured. */
+    @Option(names = "--default-etcd", hidden = true)
+    private @Nullable Path defaultEtcd;
 
     @Option(
             names = "--node-agent",
@@ -42,16 +59,16 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     @Option(
             names = "--nodes",
-            defaultValue = "1",
-            description = "Sets the number of nodes in each cluster (default: ${DEFAULT-VALUE}).")
-    private int nodes;
+            description = "Runs the workloads of the Java client, without TLS, on clusters of this size (default with"
+                    + " --rows: 1).")
+    private int nodes = 1;
 
     @Option(
             names = "--rows",
             split = ";",
             paramLabel = "WORDS",
-            description = "Runs only the benchmarks whose names contain one of these strings, for example 'put 1"
-                    + " KiB;list' (default: all).")
+            description = "Runs the workloads of the Java client whose names contain one of these strings, for example"
+                    + " 'put 1 KiB;list' (default with --nodes: all).")
     private List<String> rows = List.of("");
 
     @Option(
@@ -100,6 +117,9 @@ public final class CompareBenchmark implements Callable<Integer> {
             description = "Sets the directory for compare.json and compare.html (default: target/compare).")
     private @Nullable Path out;
 
+    @Spec
+    private @Nullable CommandSpec spec;
+
     private int groupsMade;
 
     public static void main(String[] arguments) {
@@ -114,6 +134,12 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (isHeadline()) {
+            checkHeadlineOptions();
+        }
+        if (etcd == null) {
+            etcd = defaultEtcd;
+        }
         Path data = directory == null
                 ? root.resolve(
                         "benchmarks/target/compare-" + ProcessHandle.current().pid())
@@ -124,14 +150,20 @@ public final class CompareBenchmark implements Callable<Integer> {
         Files.createDirectories(data);
         try {
             System.out.println(MarkdownTable.HEADER);
-            ComparisonSettings settings =
-                    new ComparisonSettings(nodes, rows, pairs, seconds, warmUpSeconds, keys, minutes, large);
-            List<Kind> kinds = etcd == null ? List.of(Kind.QUORLITE) : List.of(Kind.QUORLITE, Kind.ETCD);
-            new ComparisonRun((kind, tracer) -> group(data, kind, tracer), kinds, settings, row -> {
-                        System.out.println(MarkdownTable.line(row));
-                        seen.add(row);
-                    })
-                    .run();
+            Consumer<Row> finished = row -> {
+                System.out.println(MarkdownTable.line(row));
+                seen.add(row);
+            };
+            if (isHeadline()) {
+                Headline.prepare(root.resolve("benchmarks"), launcher(), etcd, data)
+                        .run(pairs)
+                        .forEach(finished);
+            } else {
+                ComparisonSettings settings =
+                        new ComparisonSettings(nodes, rows, pairs, seconds, warmUpSeconds, keys, minutes, large);
+                List<Kind> kinds = etcd == null ? List.of(Kind.QUORLITE) : List.of(Kind.QUORLITE, Kind.ETCD);
+                new ComparisonRun((kind, tracer) -> group(data, kind, tracer), kinds, settings, finished).run();
+            }
         } finally {
             Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
@@ -142,22 +174,42 @@ public final class CompareBenchmark implements Callable<Integer> {
     }
 
     private ServerGroup group(Path data, Kind kind, List<String> tracer) throws IOException {
-        Path ours = nodeAgent == null ? root.resolve("node-agent/bin/node-agent") : nodeAgent;
-        Path executable = kind == Kind.QUORLITE || etcd == null ? ours : etcd;
+        Path executable = kind == Kind.QUORLITE || etcd == null ? launcher() : etcd;
         return new ServerGroup(kind, executable, data.resolve("group-" + groupsMade++), nodes, tracer);
     }
 
+    private Path launcher() {
+        return nodeAgent == null ? root.resolve("node-agent/bin/node-agent") : nodeAgent;
+    }
+
+    private ParseResult arguments() {
+        return Objects.requireNonNull(spec).commandLine().getParseResult();
+    }
+
+    private boolean isHeadline() {
+        return !arguments().hasMatchedOption("--nodes") && !arguments().hasMatchedOption("--rows");
+    }
+
+    /** Rejects the options that the headline benchmark would ignore. */
+    private void checkHeadlineOptions() {
+        for (String option : List.of("--seconds", "--warm-up", "--keys", "--minutes", "--large")) {
+            if (arguments().hasMatchedOption(option)) {
+                throw new ParameterException(
+                        Objects.requireNonNull(spec).commandLine(),
+                        option + " does not apply to the headline benchmark, which has a fixed schedule; add --nodes"
+                                + " or --rows to run the other workloads");
+            }
+        }
+    }
+
     private String commandLine() {
+        String common = "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
+        if (isHeadline()) {
+            return common;
+        }
         return String.format(
-                "compare%s --nodes %d --rows '%s' --pairs %d --seconds %s --keys %d --minutes %s%s",
-                nodeAgent == null ? "" : " --node-agent " + nodeAgent,
-                nodes,
-                String.join(";", rows),
-                pairs,
-                seconds,
-                keys,
-                minutes,
-                large ? " --large" : "");
+                "%s --nodes %d --rows '%s' --seconds %s --keys %d --minutes %s%s",
+                common, nodes, String.join(";", rows), seconds, keys, minutes, large ? " --large" : "");
     }
 
     private static String version(Path etcd) throws IOException {

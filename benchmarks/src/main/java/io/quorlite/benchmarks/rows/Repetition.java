@@ -12,7 +12,7 @@ import io.quorlite.benchmarks.load.LoadResult;
  */
 public record Repetition(
         double value, double p50Millis, double p99Millis, double cpuMicros, double peakMegabytes, long errors) {
-    static final double BYTES_PER_MEGABYTE = 1 << 20;
+    public static final double BYTES_PER_MEGABYTE = 1 << 20;
 
     static Repetition of(LoadResult seen, long cpuMicros, long peakBytes) {
         return new Repetition(
@@ -40,7 +40,8 @@ public record Repetition(
                 seen.errors());
     }
 
-    static Repetition of(double value) {
+    /** Creates a result that has only its main value. */
+    public static Repetition of(double value) {
         return new Repetition(value, Double.NaN, Double.NaN, Double.NaN, Double.NaN, 0);
     }
 }

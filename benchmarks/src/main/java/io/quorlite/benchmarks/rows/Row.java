@@ -19,7 +19,7 @@ public final class Row {
      *
      * @param name the label. The row shows CPU time per operation, unless the label names another unit
      */
-    Row(String name, Unit unit) {
+    public Row(String name, Unit unit) {
         this.name = name;
         this.unit = unit;
     }

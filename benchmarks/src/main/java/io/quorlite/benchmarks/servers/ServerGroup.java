@@ -21,6 +21,7 @@ public final class ServerGroup implements AutoCloseable {
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<String> tracer;
+    private final List<String> tlsOptions = new ArrayList<>();
 
     /**
      * Creates a cluster without starting it.
@@ -37,6 +38,24 @@ public final class ServerGroup implements AutoCloseable {
             clientPorts.add(Scratch.freePort());
             peerPorts.add(Scratch.freePort());
         }
+    }
+
+    /**
+     * Creates an etcd cluster that requires mutual TLS from clients and peers, without starting it.
+     *
+     * @param pki a directory with {@code ca.crt}, and with {@code client.crt} and {@code client.key}, which all members
+     *     use as servers and as clients
+     */
+    public static ServerGroup etcdWithTls(Path program, Path directory, int nodes, Path pki) throws IOException {
+        ServerGroup group = new ServerGroup(Kind.ETCD, program, directory, nodes, List.of());
+        for (String prefix : List.of("--", "--peer-")) {
+            group.tlsOptions.addAll(List.of(
+                    prefix + "client-cert-auth",
+                    prefix + "trusted-ca-file=" + pki.resolve("ca.crt"),
+                    prefix + "cert-file=" + pki.resolve("client.crt"),
+                    prefix + "key-file=" + pki.resolve("client.key")));
+        }
+        return group;
     }
 
     public Kind kind() {
@@ -59,7 +78,13 @@ public final class ServerGroup implements AutoCloseable {
         Path log = directory.resolve("n" + (number + 1) + ".log");
         List<String> command = new ArrayList<>(tracer);
         command.addAll(kind == Kind.ETCD ? etcd(number) : quorlite(number));
+        command.addAll(tlsOptions);
         return ServerProcess.start(command, log, !tracer.isEmpty());
+    }
+
+    /** Returns the resource use of each member. */
+    public List<ProcessUsage> usage() {
+        return members.stream().map(ServerProcess::usage).toList();
     }
 
     /** Kills one member with SIGKILL. */
@@ -76,12 +101,12 @@ public final class ServerGroup implements AutoCloseable {
      * Returns the total user and system CPU time of all members in microseconds, with a resolution of 10 ms per member.
      */
     public long cpuMicros() {
-        return members.stream().mapToLong(ServerProcess::cpuMicros).sum();
+        return usage().stream().mapToLong(ProcessUsage::cpuMicros).sum();
     }
 
     /** Returns the current resident memory of all members. */
     public long residentBytes() {
-        return members.stream().mapToLong(ServerProcess::residentBytes).sum();
+        return usage().stream().mapToLong(ProcessUsage::residentBytes).sum();
     }
 
     /** The syncs and written bytes of all members together. */
@@ -104,11 +129,11 @@ public final class ServerGroup implements AutoCloseable {
 
     /** Returns the sum of the members' peak resident memory since their start or the last {@link #resetPeak}. */
     public long peakBytes() {
-        return members.stream().mapToLong(ServerProcess::peakBytes).sum();
+        return usage().stream().mapToLong(ProcessUsage::peakBytes).sum();
     }
 
     public void resetPeak() {
-        members.forEach(ServerProcess::resetPeak);
+        usage().forEach(ProcessUsage::resetPeak);
     }
 
     public void killAll() {
@@ -141,8 +166,9 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     private List<String> etcd(int member) {
-        String client = "http://127.0.0.1:" + clientPorts.get(member);
-        String peer = "http://127.0.0.1:" + peerPorts.get(member);
+        String scheme = tlsOptions.isEmpty() ? "http://" : "https://";
+        String client = scheme + "127.0.0.1:" + clientPorts.get(member);
+        String peer = scheme + "127.0.0.1:" + peerPorts.get(member);
         return List.of(
                 program.toString(),
                 "--name",
@@ -158,7 +184,7 @@ public final class ServerGroup implements AutoCloseable {
                 "--initial-advertise-peer-urls",
                 peer,
                 "--initial-cluster",
-                initialCluster("http://"),
+                initialCluster(scheme),
                 "--quota-backend-bytes",
                 Long.toString(8L << 30),
                 "--log-level",

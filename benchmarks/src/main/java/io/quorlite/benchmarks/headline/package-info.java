@@ -1,0 +1,8 @@
+/**
+ * The headline benchmark: three nodes with mutual TLS under Kubernetes' requests, which the Go program in
+ * {@code benchmarks/storageload} sends.
+ */
+@NullMarked
+package io.quorlite.benchmarks.headline;
+
+import org.jspecify.annotations.NullMarked;
