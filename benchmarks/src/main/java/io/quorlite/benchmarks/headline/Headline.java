@@ -4,8 +4,8 @@ import io.quorlite.benchmarks.headline.StorageLoad.PhaseResult;
 import io.quorlite.benchmarks.rows.Repetition;
 import io.quorlite.benchmarks.rows.Row;
 import io.quorlite.benchmarks.rows.Unit;
-import io.quorlite.benchmarks.servers.ProcessUsage;
 import io.quorlite.benchmarks.servers.ServerGroup.Kind;
+import io.quorlite.benchmarks.servers.ServerUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,18 +74,18 @@ public final class Headline {
 
     private void measure(Kind kind, TlsCluster cluster) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-        List<ProcessUsage> nodes = cluster.usage();
-        double megabytes = sum(nodes, ProcessUsage::residentBytes) / Repetition.BYTES_PER_MEGABYTE;
+        List<ServerUsage> nodes = cluster.usage();
+        double megabytes = sum(nodes, ServerUsage::residentBytes) / Repetition.BYTES_PER_MEGABYTE;
         add(IDLE_MEMORY, Unit.MEGABYTES, kind, Repetition.of(megabytes / nodes.size()));
         try (StorageLoad load = StorageLoad.start(generator, cluster)) {
             for (HeadlineStep step : HeadlineStep.SCHEDULE) {
-                nodes.forEach(ProcessUsage::resetPeak);
-                long cpuBefore = sum(nodes, ProcessUsage::cpuMicros);
+                nodes.forEach(ServerUsage::resetPeak);
+                long cpuBefore = sum(nodes, ServerUsage::cpuMicros);
                 PhaseResult result = load.run(step.phase());
-                long cpuMicros = sum(nodes, ProcessUsage::cpuMicros) - cpuBefore;
+                long cpuMicros = sum(nodes, ServerUsage::cpuMicros) - cpuBefore;
                 String row = step.row();
                 if (row != null) {
-                    add(row, step.unit(), kind, step.sample(result, cpuMicros, sum(nodes, ProcessUsage::peakBytes)));
+                    add(row, step.unit(), kind, step.sample(result, cpuMicros, sum(nodes, ServerUsage::peakBytes)));
                 }
             }
         }
@@ -102,7 +102,7 @@ public final class Headline {
                 unit.symbol());
     }
 
-    private static long sum(List<ProcessUsage> nodes, ToLongFunction<ProcessUsage> quantity) {
+    private static long sum(List<ServerUsage> nodes, ToLongFunction<ServerUsage> quantity) {
         return nodes.stream().mapToLong(quantity).sum();
     }
 }

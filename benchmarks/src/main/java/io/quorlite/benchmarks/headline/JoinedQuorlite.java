@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.headline;
 
-import io.quorlite.benchmarks.servers.ProcessUsage;
+import io.quorlite.benchmarks.servers.ServerUsage;
 import io.quorlite.benchmarks.soak.cluster.Leak;
 import io.quorlite.benchmarks.soak.cluster.Members;
 import java.io.IOException;
@@ -35,10 +35,10 @@ final class JoinedQuorlite implements TlsCluster {
     }
 
     @Override
-    public List<ProcessUsage> usage() {
+    public List<ServerUsage> usage() {
         return members.all().stream()
                 .map(node -> node.process().orElseThrow(() -> new IllegalStateException(node.name() + " has exited")))
-                .map(process -> new ProcessUsage(process.pid()))
+                .map(process -> new ServerUsage(process.pid()))
                 .toList();
     }
 

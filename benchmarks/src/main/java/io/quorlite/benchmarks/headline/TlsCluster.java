@@ -1,6 +1,6 @@
 package io.quorlite.benchmarks.headline;
 
-import io.quorlite.benchmarks.servers.ProcessUsage;
+import io.quorlite.benchmarks.servers.ServerUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +16,7 @@ interface TlsCluster extends AutoCloseable {
     Path pki();
 
     /** Returns the resource use of each node. */
-    List<ProcessUsage> usage();
+    List<ServerUsage> usage();
 
     @Override
     void close() throws IOException, InterruptedException;

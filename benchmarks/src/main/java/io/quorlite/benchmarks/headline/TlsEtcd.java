@@ -1,7 +1,7 @@
 package io.quorlite.benchmarks.headline;
 
-import io.quorlite.benchmarks.servers.ProcessUsage;
 import io.quorlite.benchmarks.servers.ServerGroup;
+import io.quorlite.benchmarks.servers.ServerUsage;
 import io.quorlite.benchmarks.soak.cluster.Members;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class TlsEtcd implements TlsCluster {
     }
 
     @Override
-    public List<ProcessUsage> usage() {
+    public List<ServerUsage> usage() {
         return group.usage();
     }
 

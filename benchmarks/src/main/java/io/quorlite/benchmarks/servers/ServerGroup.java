@@ -83,7 +83,7 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     /** Returns the resource use of each member. */
-    public List<ProcessUsage> usage() {
+    public List<ServerUsage> usage() {
         return members.stream().map(ServerProcess::usage).toList();
     }
 
@@ -101,12 +101,12 @@ public final class ServerGroup implements AutoCloseable {
      * Returns the total user and system CPU time of all members in microseconds, with a resolution of 10 ms per member.
      */
     public long cpuMicros() {
-        return usage().stream().mapToLong(ProcessUsage::cpuMicros).sum();
+        return usage().stream().mapToLong(ServerUsage::cpuMicros).sum();
     }
 
     /** Returns the current resident memory of all members. */
     public long residentBytes() {
-        return usage().stream().mapToLong(ProcessUsage::residentBytes).sum();
+        return usage().stream().mapToLong(ServerUsage::residentBytes).sum();
     }
 
     /** The syncs and written bytes of all members together. */
@@ -129,11 +129,11 @@ public final class ServerGroup implements AutoCloseable {
 
     /** Returns the sum of the members' peak resident memory since their start or the last {@link #resetPeak}. */
     public long peakBytes() {
-        return usage().stream().mapToLong(ProcessUsage::peakBytes).sum();
+        return usage().stream().mapToLong(ServerUsage::peakBytes).sum();
     }
 
     public void resetPeak() {
-        usage().forEach(ProcessUsage::resetPeak);
+        usage().forEach(ServerUsage::resetPeak);
     }
 
     public void killAll() {

@@ -28,8 +28,8 @@ public final class ServerProcess implements AutoCloseable {
         return new ServerProcess(process, traced);
     }
 
-    ProcessUsage usage() {
-        return new ProcessUsage(pid());
+    ServerUsage usage() {
+        return new ServerUsage(pid());
     }
 
     boolean isAlive() {

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The CPU time and memory use of a running process, as {@code /proc} reports them at the time of each call. */
-public record ProcessUsage(long pid) {
+/** The CPU time and memory use of a running server, as {@code /proc} reports them at the time of each call. */
+public record ServerUsage(long pid) {
     /** Linux counts a process's time in hundredths of a second. */
     private static final long MICROS_PER_TICK = 10_000;
 
