@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ public final class Headline {
 
     /** The idle time before memory is measured. A node returns unused native memory every 10 seconds. */
     private static final long IDLE_SECONDS = 12;
+
+    private static final int ABORT_SECONDS_MAX = 120;
 
     private final Path generator;
     private final Path launcher;
@@ -61,15 +64,37 @@ public final class Headline {
             }
             for (Kind kind : order) {
                 Path data = directory.resolve("cluster");
-                try (TlsCluster cluster = kind == Kind.ETCD && etcd != null
-                        ? new TlsEtcd(etcd, data)
-                        : new JoinedQuorlite(launcher, data)) {
-                    cluster.start();
-                    measure(kind, cluster);
-                }
+                run(
+                        kind,
+                        kind == Kind.ETCD && etcd != null
+                                ? new TlsEtcd(etcd, data)
+                                : new JoinedQuorlite(launcher, data));
             }
         }
         return List.copyOf(rows.values());
+    }
+
+    /** Closes the cluster also after Ctrl-C, which does not reach the nodes that init and join start in the background. */
+    private void run(Kind kind, TlsCluster cluster) throws IOException, InterruptedException {
+        CountDownLatch closed = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> abort(closed)));
+        try (cluster) {
+            cluster.start();
+            measure(kind, cluster);
+        } finally {
+            closed.countDown();
+        }
+    }
+
+    /** Ends the load generator or the running command, so that the run fails, and waits until the cluster is closed. */
+    private static void abort(CountDownLatch closed) {
+        try {
+            for (int second = 0; second < ABORT_SECONDS_MAX && !closed.await(1, TimeUnit.SECONDS); second++) {
+                ProcessHandle.current().children().forEach(ProcessHandle::destroy);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void measure(Kind kind, TlsCluster cluster) throws IOException, InterruptedException {
