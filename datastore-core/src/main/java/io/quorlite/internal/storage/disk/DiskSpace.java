@@ -333,7 +333,13 @@ public final class DiskSpace {
     private void logLevelChange(Room before, DiskStatus now) {
         String free = formatBytes(now.freeBytes());
         switch (now.room()) {
-            case ENOUGH -> log.info("{} has enough disk space again: {} free", name, free);
+            case ENOUGH -> {
+                if (before == Room.SCARCE) {
+                    log.info("{} has enough disk space again: {} free", name, free);
+                } else {
+                    log.info("{} accepts writes again, and has enough disk space: {} free", name, free);
+                }
+            }
             case SCARCE -> {
                 if (before == Room.ENOUGH) {
                     log.warn(

@@ -2,6 +2,10 @@ package io.quorlite.internal.storage.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorlite.disk.DiskStatus.Room;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class DiskSpaceTest {
     private static final long MIB = 1L << 20;
@@ -62,6 +69,41 @@ class DiskSpaceTest {
         volume.free = (80 + 32 + 6) * MIB;
         disk.tick();
         assertThat(disk.rejectionReason(2 * MIB)).isNull();
+    }
+
+    /** A compaction can free so much space between two polls that the member skips a level. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, NONE, 60, FULL, false",
+        "0, NONE, 1000, SCARCE, true",
+        "0, NONE, 50000, ENOUGH, true",
+        "60, FULL, 1000, SCARCE, true",
+        "60, FULL, 50000, ENOUGH, true",
+        "1000, SCARCE, 50000, ENOUGH, false"
+    })
+    void logsThatWritesResumeWheneverDiskStopsBeingFull(
+            long mibBefore, Room before, long mibAfter, Room after, boolean resumes) throws Exception {
+        volume.free = mibBefore * MIB;
+        DiskSpace disk = new DiskSpace("recovering", volume, new SpaceReserve(temp), task -> {}, full -> {});
+        assertThat(disk.status().room()).isEqualTo(before);
+        Logger logger = (Logger) LoggerFactory.getLogger(DiskSpace.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.INFO);
+        try {
+            volume.free = mibAfter * MIB;
+            disk.tick();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(events);
+        }
+
+        assertThat(disk.status().room()).isEqualTo(after);
+        assertThat(events.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(message -> message.startsWith("recovering ") && message.contains("accepts writes again"))
+                .hasSize(resumes ? 1 : 0);
     }
 
     @Test
