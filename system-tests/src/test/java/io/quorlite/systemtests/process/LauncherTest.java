@@ -73,6 +73,18 @@ class LauncherTest {
     }
 
     @Test
+    @Full
+    void javaOptionsOverrideJitSettings() throws Exception {
+        Map<String, String> options =
+                Map.of("NODE_AGENT_JAVA_OPTIONS", "-XX:FreqInlineSize=325 -XX:+PrintCommandLineFlags");
+
+        CommandResult command = RunningCommand.start(Launcher.path(), folder, options, "run", "--help")
+                .await(60);
+
+        assertThat(command.all()).contains(" -XX:FreqInlineSize=325 ", " -XX:MaxInlineLevel=6 ");
+    }
+
+    @Test
     void ignoresAotCacheAfterJarIsReplaced() throws Exception {
         Path program = releaseWithFakeJava();
         Path lib = Files.createDirectory(folder.resolve("program/lib"));
