@@ -1,7 +1,8 @@
 // Command storageload sends the requests of kube-apiserver's storage layer to an etcd v3 server, through etcd's Go
-// client over mutual TLS. benchmarks/bin/compare runs one instance for each cluster.
+// client over mutual TLS. benchmarks/bin/compare runs one instance for each cluster. With -apiserver, the command
+// sends Kubernetes API requests to a kube-apiserver instead.
 //
-// The command creates its objects, opens a watch on them and prints "ready". It then reads one JSON [phase] per line
+// The command creates its objects, opens its watches and prints "ready". It then reads one JSON [phase] per line
 // from standard input, runs the phase, and prints one JSON [result] per line. It exits at the end of the input.
 package main
 
@@ -12,6 +13,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -25,14 +27,21 @@ import (
 func main() {
 	endpoints := flag.String("endpoints", "", "the servers' client URLs, separated by commas")
 	pki := flag.String("pki", "", "the directory that contains ca.crt, client.crt and client.key")
+	apiServer := flag.Bool("apiserver", false, "whether the endpoint is a kube-apiserver")
+	data := headlineData
+	flag.IntVar(&data.count, "objects", data.count, "the number of objects")
+	flag.IntVar(&data.bytes, "bytes", data.bytes, "the size of an object")
+	flag.IntVar(&data.batch, "batch", data.batch, "the number of objects that one transaction creates")
+	flag.IntVar(&data.watches, "watches", data.watches, "the number of additional watches, which divide the objects")
 	flag.Parse()
 	if *endpoints == "" || *pki == "" {
 		flag.Usage()
 		os.Exit(2)
 	}
-	client, err := connect(strings.Split(*endpoints, ","), *pki)
+	ctx := context.Background()
+	server, err := prepare(ctx, *endpoints, *pki, *apiServer, data)
 	if err == nil {
-		err = serve(context.Background(), client, os.Stdin, os.Stdout)
+		err = serve(ctx, server, os.Stdin, os.Stdout)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "storageload:", err)
@@ -40,30 +49,41 @@ func main() {
 	}
 }
 
-func connect(endpoints []string, pki string) (*clientv3.Client, error) {
+// prepare connects to the servers and creates the objects.
+func prepare(ctx context.Context, endpoints, pki string, apiServer bool, data dataSet) (target, error) {
+	if err := data.validate(); err != nil {
+		return target{}, err
+	}
 	config, err := transport.TLSInfo{
 		TrustedCAFile: filepath.Join(pki, "ca.crt"),
 		CertFile:      filepath.Join(pki, "client.crt"),
 		KeyFile:       filepath.Join(pki, "client.key"),
 	}.ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("cannot load the certificates in %s: %w", pki, err)
+		return target{}, fmt.Errorf("cannot load the certificates in %s: %w", pki, err)
 	}
-	return clientv3.New(clientv3.Config{
-		Endpoints:   endpoints,
+	if apiServer {
+		client := &http.Client{Transport: &http.Transport{
+			TLSClientConfig:    config,
+			ForceAttemptHTTP2:  true,
+			DisableCompression: true, // gzip would dominate the time of a list
+		}}
+		return prepareAPIServer(ctx, client, endpoints, data)
+	}
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints:   strings.Split(endpoints, ","),
 		TLS:         config,
 		DialTimeout: time.Minute,
 		Logger:      zap.NewNop(),
 	})
+	if err != nil {
+		return target{}, err
+	}
+	return prepareStore(ctx, client, data)
 }
 
 // serve runs the phases that it reads from input, and writes their results to output.
-func serve(ctx context.Context, client *clientv3.Client, input io.Reader, output io.Writer) error {
-	objects, err := createObjects(ctx, client)
-	if err != nil {
-		return err
-	}
-	watch := startWatch(ctx, client, objects.revision())
+func serve(ctx context.Context, server target, input io.Reader, output io.Writer) error {
 	if _, err := fmt.Fprintln(output, "ready"); err != nil {
 		return err
 	}
@@ -76,7 +96,7 @@ func serve(ctx context.Context, client *clientv3.Client, input io.Reader, output
 		} else if err != nil {
 			return fmt.Errorf("cannot parse a phase: %w", err)
 		}
-		measured, err := next.run(ctx, objects, watch)
+		measured, err := next.run(ctx, server)
 		if err != nil {
 			return err
 		}

@@ -3,74 +3,101 @@ package main
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
+	"os"
 	"slices"
-	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-const (
-	prefix         = "/registry/pods/benchmark/"
-	objectCount    = 2048
-	objectBytes    = 2048
-	pageSize       = 500
-	creators       = 16
-	requestTimeout = 30 * time.Second
-)
+const prefix = "/registry/pods/benchmark/"
 
 // objects are the stored objects and their last known revisions. Concurrent calls must use different objects.
 type objects struct {
+	dataSet
 	client    *clientv3.Client
-	revisions [objectCount]int64
+	revisions []int64
 }
 
 func keyOf(object int) string {
-	return fmt.Sprintf("%spod-%04d", prefix, object)
+	return fmt.Sprintf("%spod-%07d", prefix, object)
 }
 
-func createObjects(ctx context.Context, client *clientv3.Client) (*objects, error) {
-	all := &objects{client: client}
-	failures := make([]error, creators)
-	var running sync.WaitGroup
-	for creator := range creators {
-		running.Go(func() {
-			for object := creator; object < objectCount && failures[creator] == nil; object += creators {
-				failures[creator] = withTimeout(ctx, all.update, object)
+// prepareStore creates the objects in an etcd v3 server, and opens the watches.
+func prepareStore(ctx context.Context, client *clientv3.Client, data dataSet) (target, error) {
+	all, err := createObjects(ctx, client, data)
+	if err != nil {
+		return target{}, err
+	}
+	watches := []*watch{startWatch(ctx, client, all.revision())}
+	if data.watches > 0 {
+		watches = append(watches, startRangeWatches(ctx, client, all.revision(), data))
+	}
+	return target{
+		objects:  data.count,
+		requests: map[string]request{"update": all.update, "get": all.get, "list": all.list},
+		settle: func() error {
+			for _, each := range watches {
+				if err := each.await(all.revision()); err != nil {
+					return err
+				}
 			}
-		})
-	}
-	running.Wait()
-	if err := errors.Join(failures...); err != nil {
-		return nil, fmt.Errorf("cannot create the objects; the cluster must be running and empty: %w", err)
-	}
-	return all, nil
+			return nil
+		},
+	}, nil
 }
 
-// A request reads or writes the object with the given number.
-type request func(ctx context.Context, object int) error
+func createObjects(ctx context.Context, client *clientv3.Client, data dataSet) (*objects, error) {
+	all := &objects{dataSet: data, client: client, revisions: make([]int64, data.count)}
+	create := all.update // kine accepts only the transactions that Kubernetes sends
+	if data.batch > 1 {
+		create = all.putBatch
+	}
+	return all, createAll(ctx, data.count, data.batch, create)
+}
 
-func withTimeout(ctx context.Context, send request, object int) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	return send(ctx, object)
+// putBatch writes a batch of consecutive objects in one transaction. Filling a store with gigabytes can stall its disk
+// long enough for an election, so a failed transaction is retried until the context expires.
+func (o *objects) putBatch(ctx context.Context, first int) error {
+	var puts []clientv3.Op
+	for object := first; object < min(first+o.batch, o.count); object++ {
+		puts = append(puts, clientv3.OpPut(keyOf(object), o.randomValue()))
+	}
+	for {
+		response, err := o.client.Txn(ctx).Then(puts...).Commit()
+		if err == nil {
+			for i := range puts {
+				o.revisions[first+i] = response.Header.Revision
+			}
+			return nil
+		}
+		fmt.Fprintf(os.Stderr, "storageload: failed to create object %d: %v\n", first, err)
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+func (o *objects) randomValue() string {
+	value := make([]byte, o.bytes)
+	rand.Read(value)
+	return string(value)
 }
 
 // revision returns the revision of the latest acknowledged write. No update may be in flight.
 func (o *objects) revision() int64 {
-	return slices.Max(o.revisions[:])
+	return slices.Max(o.revisions)
 }
 
 // update creates or replaces an object, on the condition that the object has its last known revision.
 func (o *objects) update(ctx context.Context, object int) error {
 	key, known := keyOf(object), o.revisions[object]
-	value := make([]byte, objectBytes)
-	rand.Read(value)
 	txn := o.client.Txn(ctx).
 		If(clientv3.Compare(clientv3.ModRevision(key), "=", known)).
-		Then(clientv3.OpPut(key, string(value)))
+		Then(clientv3.OpPut(key, o.randomValue()))
 	if known != 0 {
 		txn = txn.Else(clientv3.OpGet(key))
 	}
@@ -103,9 +130,9 @@ func (o *objects) get(ctx context.Context, object int) error {
 // list reads the first page of all objects linearizably.
 func (o *objects) list(ctx context.Context, _ int) error {
 	response, err := o.client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithLimit(pageSize))
-	if err == nil && (len(response.Kvs) != pageSize || response.Count != objectCount) {
+	if err == nil && (len(response.Kvs) != pageSize || response.Count != int64(o.count)) {
 		return fmt.Errorf("a list returned %d of %d objects, expected %d of %d",
-			len(response.Kvs), response.Count, pageSize, objectCount)
+			len(response.Kvs), response.Count, pageSize, o.count)
 	}
 	return err
 }

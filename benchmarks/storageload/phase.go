@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"sync"
@@ -12,7 +14,7 @@ import (
 
 // A phase is a period of uniform load.
 type phase struct {
-	Request string  `json:"request"` // update, get or list
+	Request string  `json:"request"` // a key of the target's requests
 	Clients int     `json:"clients"` // each has at most one request in flight
 	Seconds float64 `json:"seconds"`
 	// PerSecond is the total request rate. A latency then counts from the time at which the request was due.
@@ -36,30 +38,33 @@ type tally struct {
 	errors    int
 }
 
-func (p phase) run(ctx context.Context, all *objects, events *watch) (result, error) {
-	send := map[string]request{"update": all.update, "get": all.get, "list": all.list}[p.Request]
-	if send == nil || p.Clients < 1 || p.Clients > objectCount || p.Seconds <= 0 || p.PerSecond < 0 {
-		return result{}, fmt.Errorf("invalid phase %+v: it needs the request update, get or list, 1 to %d clients,"+
-			" a positive duration, and a rate of 0 or more", p, objectCount)
+func (p phase) run(ctx context.Context, server target) (result, error) {
+	send := server.requests[p.Request]
+	if send == nil || p.Clients < 1 || p.Clients > server.objects || p.Seconds <= 0 || p.PerSecond < 0 {
+		return result{}, fmt.Errorf("invalid phase %+v: it needs one of the requests %v, 1 to %d clients,"+
+			" a positive duration, and a rate of 0 or more", p, slices.Sorted(maps.Keys(server.requests)), server.objects)
 	}
+	// Each phase has its own order, so that it does not find a large data set's objects in the server's cache.
+	order := rand.Perm(server.objects)
 	tallies := make([]tally, p.Clients)
 	start := time.Now()
 	var running sync.WaitGroup
 	for client := range tallies {
-		running.Go(func() { tallies[client] = p.runClient(ctx, client, start, send) })
+		running.Go(func() { tallies[client] = p.runClient(ctx, client, start, send, order) })
 	}
 	running.Wait()
-	if err := events.await(all.revision()); err != nil {
+	if err := server.settle(); err != nil {
 		return result{}, err
 	}
 	return summarize(tallies, time.Since(start)), nil
 }
 
-// runClient sends one client's requests. The client uses only the objects whose number modulo Clients is its own.
-func (p phase) runClient(ctx context.Context, client int, start time.Time, send request) tally {
+// runClient sends one client's requests. The client uses only the positions in order that equal its number
+// modulo Clients.
+func (p phase) runClient(ctx context.Context, client int, start time.Time, send request, order []int) tally {
 	var outcomes tally
 	end := start.Add(duration(p.Seconds))
-	usable := objectCount - objectCount%p.Clients
+	usable := len(order) - len(order)%p.Clients
 	for number := client; ; number += p.Clients {
 		due := time.Now()
 		if p.PerSecond > 0 {
@@ -69,7 +74,7 @@ func (p phase) runClient(ctx context.Context, client int, start time.Time, send 
 			return outcomes
 		}
 		time.Sleep(time.Until(due))
-		if err := withTimeout(ctx, send, number%usable); err == nil {
+		if err := withTimeout(ctx, send, order[number%usable]); err == nil {
 			outcomes.latencies = append(outcomes.latencies, time.Since(due))
 		} else if outcomes.errors++; outcomes.errors == 1 {
 			fmt.Fprintf(os.Stderr, "storageload: first failed %s of client %d: %v\n", p.Request, client, err)

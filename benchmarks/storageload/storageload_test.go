@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -57,7 +59,12 @@ func TestCountsTheUpdatesThatTheServerStored(t *testing.T) {
 		{"request": "get", "clients": 3, "seconds": 0.25, "perSecond": 40}
 		{"request": "list", "clients": 2, "seconds": 0.25, "perSecond": 8}`
 
-	if err := serve(t.Context(), client, strings.NewReader(input), &output); err != nil {
+	server, err := prepareStore(t.Context(), client, headlineData)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if err := serve(t.Context(), server, strings.NewReader(input), &output); err != nil {
 		t.Fatal(err)
 	}
 
@@ -78,14 +85,14 @@ func TestCountsTheUpdatesThatTheServerStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if expected := int64(1 + objectCount + results[0].Operations + 20); stored.Header.Revision != expected {
+	if expected := int64(1 + headlineData.count + results[0].Operations + 20); stored.Header.Revision != expected {
 		t.Errorf("the server is at revision %d, expected %d", stored.Header.Revision, expected)
 	}
 }
 
 func TestReportsWrongResponses(t *testing.T) {
 	client := startEtcd(t)
-	all, err := createObjects(t.Context(), client)
+	all, err := createObjects(t.Context(), client, headlineData)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,6 +113,50 @@ func TestReportsWrongResponses(t *testing.T) {
 	}
 	if err := events.await(deleted.Header.Revision); err == nil || !strings.Contains(err.Error(), "expected") {
 		t.Errorf("the watch did not report its gap: %v", err)
+	}
+}
+
+// Neither the batch nor the number of watches divides the number of objects.
+func TestBatchesAndRangeWatchesCoverEachObjectOnce(t *testing.T) {
+	client := startEtcd(t)
+	data := dataSet{count: 503, bytes: 10, batch: 8, watches: 70}
+	all, err := createObjects(t.Context(), client, data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := withTimeout(t.Context(), all.list, 0); err != nil {
+		t.Fatal(err)
+	}
+	ranges := startRangeWatches(t.Context(), client, all.revision(), data)
+
+	if err := createAll(t.Context(), data.count, 1, all.update); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := ranges.await(all.revision()); err != nil {
+		t.Fatal(err)
+	}
+	if expected := int64(1 + 63 + 503); ranges.revision.Load() != expected {
+		t.Errorf("the watches are at revision %d, expected %d", ranges.revision.Load(), expected)
+	}
+}
+
+func TestReportsWrongResponsesOfAPIServer(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, received *http.Request) {
+		if received.Method == http.MethodPost {
+			response.WriteHeader(http.StatusTooManyRequests)
+		}
+		_, _ = response.Write([]byte(`{"metadata": {"resourceVersion": "7"}, "binaryData": {}}`))
+	}))
+	defer server.Close()
+	all := &configMaps{client: server.Client(), url: server.URL, bytes: 1, versions: []string{"7"}}
+
+	for expected, send := range map[string]request{
+		"429": all.create, "left the resource version": all.update, "returned 1 objects": all.list,
+	} {
+		if err := withTimeout(t.Context(), send, 0); err == nil || !strings.Contains(err.Error(), expected) {
+			t.Errorf("got %v, expected an error with %q", err, expected)
+		}
 	}
 }
 

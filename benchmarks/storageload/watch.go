@@ -3,13 +3,18 @@ package main
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc/metadata"
 )
 
-const catchUpTimeout = time.Minute
+const (
+	catchUpTimeout = time.Minute
+	rangeStreams   = 30
+)
 
 // A watch follows the objects as kube-apiserver's watch cache does, with previous values. It requires one event for
 // each revision, so a server cannot improve its results by dropping events.
@@ -44,6 +49,37 @@ func (w *watch) follow(responses clientv3.WatchChan) error {
 		}
 	}
 	return fmt.Errorf("the watch was closed after revision %d", w.revision.Load())
+}
+
+// startRangeWatches divides the objects among data.watches watches, and returns them as one. Each later revision has
+// one event in one range, so the combined revision advances by counting the events.
+func startRangeWatches(ctx context.Context, client *clientv3.Client, after int64, data dataSet) *watch {
+	w := &watch{failure: make(chan error, data.watches)}
+	w.revision.Store(after)
+	for i := range data.watches {
+		from, to := keyOf(i*data.count/data.watches), keyOf((i+1)*data.count/data.watches)
+		// The client opens a stream for each distinct metadata, which spreads the watches over the nodes.
+		stream := metadata.AppendToOutgoingContext(ctx, "stream", strconv.Itoa(i%rangeStreams))
+		responses := client.Watch(stream, from, clientv3.WithRange(to), clientv3.WithPrevKV(), clientv3.WithRev(after+1))
+		go func() { w.failure <- w.count(responses, after) }()
+	}
+	return w
+}
+
+func (w *watch) count(responses clientv3.WatchChan, last int64) error {
+	for response := range responses {
+		if err := response.Err(); err != nil {
+			return fmt.Errorf("the watch of a range failed: %w", err)
+		}
+		for _, event := range response.Events {
+			if event.Kv.ModRevision <= last {
+				return fmt.Errorf("the watch of a range received revision %d after %d", event.Kv.ModRevision, last)
+			}
+			last = event.Kv.ModRevision
+			w.revision.Add(1)
+		}
+	}
+	return fmt.Errorf("the watch of a range was closed after revision %d", last)
 }
 
 // await waits until the watch has received the event of revision.

@@ -1,6 +1,8 @@
 package io.quorlite.benchmarks;
 
 import io.quorlite.benchmarks.headline.Headline;
+import io.quorlite.benchmarks.headline.HeadlineScenario;
+import io.quorlite.benchmarks.headline.HeadlineSettings;
 import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.MarkdownTable;
 import io.quorlite.benchmarks.report.Reports;
@@ -39,6 +41,8 @@ import picocli.CommandLine.Spec;
             "Without --nodes and --rows, runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 8 minutes for each pair, and needs Go and openssl."
         })
 public final class CompareBenchmark implements Callable<Integer> {
+    private static final int SCALE_KEYS = 2_000_000;
+
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
 
@@ -46,6 +50,20 @@ public final class CompareBenchmark implements Callable<Integer> {
             names = "--etcd",
             description = "Sets the etcd executable to measure (default: Debian's, which .ci/install-etcd unpacks).")
     private @Nullable Path etcd;
+
+    @Option(
+            names = "--scenario",
+            description =
+                    "Selects a variant of the headline benchmark: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private HeadlineScenario scenario = HeadlineScenario.HEADLINE;
+
+    @Option(names = "--kine", description = "Sets the kine executable, which --scenario kine requires.")
+    private @Nullable Path kine;
+
+    @Option(
+            names = "--kube-apiserver",
+            description = "Sets the executable for --scenario apiserver (default: the one on the path).")
+    private Path apiServer = Path.of("kube-apiserver");
 
     /** The etcd that the launcher found. Without any etcd, only Quorlite is measured. */
     @Option(names = "--default-etcd", hidden = true)
@@ -94,7 +112,9 @@ public final class CompareBenchmark implements Callable<Integer> {
     @Option(
             names = "--keys",
             defaultValue = "10000",
-            description = "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}; with --scenario scale: "
+                            + SCALE_KEYS + ").")
     private int keys;
 
     @Option(
@@ -134,8 +154,9 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (isHeadline()) {
-            checkHeadlineOptions();
+        checkOptions();
+        if (scenario == HeadlineScenario.SCALE && !arguments().hasMatchedOption("--keys")) {
+            keys = SCALE_KEYS;
         }
         if (etcd == null) {
             etcd = defaultEtcd;
@@ -144,20 +165,21 @@ public final class CompareBenchmark implements Callable<Integer> {
                 ? root.resolve(
                         "benchmarks/target/compare-" + ProcessHandle.current().pid())
                 : directory;
-        BenchmarkEnvironment environment =
-                BenchmarkEnvironment.now(commandLine(), etcd == null ? "no etcd" : version(etcd));
+        Path baseline = scenario == HeadlineScenario.KINE ? kine : etcd;
+        String versions = (baseline == null ? "no etcd" : version(baseline))
+                + (scenario == HeadlineScenario.APISERVER ? ", " + version(apiServer) : "");
+        BenchmarkEnvironment environment = BenchmarkEnvironment.now(commandLine(), versions);
         List<Row> seen = new ArrayList<>();
         Files.createDirectories(data);
         try {
-            System.out.println(MarkdownTable.HEADER);
+            System.out.println(MarkdownTable.header(scenario.baselineName()));
             Consumer<Row> finished = row -> {
                 System.out.println(MarkdownTable.line(row));
                 seen.add(row);
             };
             if (isHeadline()) {
-                Headline.prepare(root.resolve("benchmarks"), launcher(), etcd, data)
-                        .run(pairs)
-                        .forEach(finished);
+                HeadlineSettings settings = new HeadlineSettings(scenario, launcher(), baseline, apiServer, keys);
+                Headline.prepare(root.resolve("benchmarks"), settings, data).run(pairs, finished);
             } else {
                 ComparisonSettings settings =
                         new ComparisonSettings(nodes, rows, pairs, seconds, warmUpSeconds, keys, minutes, large);
@@ -167,7 +189,7 @@ public final class CompareBenchmark implements Callable<Integer> {
         } finally {
             Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
-            Reports.write(folder, environment, seen);
+            Reports.write(folder, environment, scenario.baselineName(), seen);
             System.err.println("wrote compare.html and compare.json to " + folder);
         }
         return 0;
@@ -190,33 +212,54 @@ public final class CompareBenchmark implements Callable<Integer> {
         return !arguments().hasMatchedOption("--nodes") && !arguments().hasMatchedOption("--rows");
     }
 
-    /** Rejects the options that the headline benchmark would ignore. */
-    private void checkHeadlineOptions() {
-        for (String option : List.of("--seconds", "--warm-up", "--keys", "--minutes", "--large")) {
-            if (arguments().hasMatchedOption(option)) {
-                throw new ParameterException(
-                        Objects.requireNonNull(spec).commandLine(),
-                        option + " does not apply to the headline benchmark, which has a fixed schedule; add --nodes"
-                                + " or --rows to run the other workloads");
-            }
+    /** Rejects the options that the selected benchmark would ignore. */
+    private void checkOptions() {
+        for (String option : List.of("--seconds", "--warm-up", "--minutes", "--large")) {
+            allowOnlyIf(!isHeadline(), option, "with --nodes or --rows");
         }
+        allowOnlyIf(
+                !isHeadline() || scenario == HeadlineScenario.SCALE,
+                "--keys",
+                "with --nodes, --rows or --scenario scale");
+        allowOnlyIf(isHeadline(), "--scenario", "without --nodes and --rows");
+        allowOnlyIf(scenario == HeadlineScenario.KINE, "--kine", "with --scenario kine");
+        allowOnlyIf(scenario != HeadlineScenario.KINE, "--etcd", "without --scenario kine");
+        allowOnlyIf(scenario == HeadlineScenario.APISERVER, "--kube-apiserver", "with --scenario apiserver");
+        if (scenario == HeadlineScenario.KINE && kine == null) {
+            throw usageError("--scenario kine needs a kine executable; add --kine PATH");
+        }
+    }
+
+    private void allowOnlyIf(boolean applies, String option, String condition) {
+        if (!applies && arguments().hasMatchedOption(option)) {
+            throw usageError(option + " does not apply to the selected benchmark; use it " + condition);
+        }
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 
     private String commandLine() {
         String common = "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
         if (isHeadline()) {
-            return common;
+            return common + " --scenario " + scenario + (scenario == HeadlineScenario.SCALE ? " --keys " + keys : "");
         }
         return String.format(
                 "%s --nodes %d --rows '%s' --seconds %s --keys %d --minutes %s%s",
                 common, nodes, String.join(";", rows), seconds, keys, minutes, large ? " --large" : "");
     }
 
-    private static String version(Path etcd) throws IOException {
-        Process process = new ProcessBuilder(etcd.toString(), "--version").start();
+    private String version(Path program) throws IOException {
+        Process process;
+        try {
+            process = new ProcessBuilder(program.toString(), "--version").start();
+        } catch (IOException e) {
+            throw usageError(e.getMessage() + "; install the program, or pass its path");
+        }
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
                 .findFirst()
-                .orElse("etcd");
+                .orElse(program.toString());
     }
 }

@@ -1,45 +1,35 @@
 package io.quorlite.benchmarks.headline;
 
-import io.quorlite.benchmarks.headline.StorageLoad.PhaseResult;
-import io.quorlite.benchmarks.rows.Repetition;
+import io.quorlite.benchmarks.headline.EtcdCommandCluster.Delays;
 import io.quorlite.benchmarks.rows.Row;
-import io.quorlite.benchmarks.rows.Unit;
 import io.quorlite.benchmarks.servers.ServerGroup.Kind;
-import io.quorlite.benchmarks.servers.ServerUsage;
+import io.quorlite.benchmarks.soak.cluster.Members;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Runs {@link HeadlineStep#SCHEDULE} on a fresh cluster of each system, once for every pair. Only one cluster exists at
- * a time: an idle Quorlite node would otherwise finish its JIT compilations for free, and slow etcd down meanwhile.
+ * Runs a {@link HeadlineScenario} on a fresh cluster of each system, once for every pair. Only one cluster exists at a
+ * time: an idle Quorlite node would otherwise finish its JIT compilations for free, and slow etcd down meanwhile.
  */
 public final class Headline {
-    private static final String IDLE_MEMORY = "idle memory per node";
-
-    /** The idle time before memory is measured. A node returns unused native memory every 10 seconds. */
-    private static final long IDLE_SECONDS = 12;
-
     private static final int ABORT_SECONDS_MAX = 120;
 
     private final Path generator;
-    private final Path launcher;
-    private final @Nullable Path etcd;
+    private final HeadlineSettings settings;
     private final Path directory;
     private final Map<String, Row> rows = new LinkedHashMap<>();
 
-    private Headline(Path generator, Path launcher, @Nullable Path etcd, Path directory) {
+    private Headline(Path generator, HeadlineSettings settings, Path directory) {
         this.generator = generator;
-        this.launcher = launcher;
-        this.etcd = etcd;
+        this.settings = settings;
         this.directory = directory;
     }
 
@@ -47,40 +37,83 @@ public final class Headline {
      * Builds the load generator.
      *
      * @param benchmarks the directory of the benchmarks module
-     * @param etcd null to measure only Quorlite
      * @param directory receives the nodes' data, which is deleted after each cluster's run
      */
-    public static Headline prepare(Path benchmarks, Path launcher, @Nullable Path etcd, Path directory)
+    public static Headline prepare(Path benchmarks, HeadlineSettings settings, Path directory)
             throws IOException, InterruptedException {
-        return new Headline(StorageLoad.build(benchmarks), launcher, etcd, directory);
+        return new Headline(StorageLoad.build(benchmarks), settings, directory);
     }
 
-    /** Measures both systems {@code pairs} times. They take turns in going first, which cancels a drift of the machine. */
-    public List<Row> run(int pairs) throws IOException, InterruptedException {
-        for (int pair = 0; pair < pairs; pair++) {
-            List<Kind> order = new ArrayList<>(List.of(Kind.QUORLITE));
-            if (etcd != null) {
-                order.add(pair % 2 == 0 ? 1 : 0, Kind.ETCD);
+    /**
+     * Measures both systems {@code pairs} times. They take turns in going first, which cancels a drift of the machine.
+     *
+     * @param finished receives the rows at the end; after a failure, with the samples taken until then
+     */
+    public void run(int pairs, Consumer<Row> finished) throws IOException, InterruptedException {
+        try {
+            for (int pair = 0; pair < pairs; pair++) {
+                List<Kind> order = new ArrayList<>(List.of(Kind.QUORLITE));
+                if (settings.baseline() != null) {
+                    order.add(pair % 2 == 0 ? 1 : 0, Kind.ETCD);
+                }
+                for (Kind kind : order) {
+                    runScenario(kind);
+                }
             }
-            for (Kind kind : order) {
-                Path data = directory.resolve("cluster");
-                run(
-                        kind,
-                        kind == Kind.ETCD && etcd != null
-                                ? new TlsEtcd(etcd, data)
-                                : new JoinedQuorlite(launcher, data));
-            }
+        } finally {
+            rows.values().forEach(finished);
         }
-        return List.copyOf(rows.values());
+    }
+
+    private void runScenario(Kind kind) throws IOException, InterruptedException {
+        boolean ours = kind == Kind.QUORLITE;
+        Path program = ours ? settings.etcdCommand() : Objects.requireNonNull(settings.baseline());
+        Path data = directory.resolve("cluster");
+        HeadlineMeter meter = new HeadlineMeter(
+                generator, kind, ours ? "Quorlite" : settings.scenario().baselineName(), rows);
+        switch (settings.scenario()) {
+            case HEADLINE -> measure(usualCluster(kind, program, data), meter::headline);
+            case KINE ->
+                measure(
+                        ours ? new EtcdCommandCluster(program, data, 1, Delays.NONE) : new KineServer(program, data),
+                        cluster -> meter.load(cluster, HeadlineStep.SHORT));
+            case APISERVER ->
+                measure(
+                        new KubeApiCluster(
+                                settings.apiServer(),
+                                directory.resolve("apiserver"),
+                                usualCluster(kind, program, data)),
+                        cluster -> meter.load(cluster, HeadlineStep.API_SERVER, "-apiserver"));
+            case EDGE ->
+                measure(
+                        new EtcdCommandCluster(program, data, Members.SIZE, Delays.EDGE),
+                        cluster -> meter.load(cluster, HeadlineStep.SHORT));
+            case SCALE ->
+                measure(
+                        new EtcdCommandCluster(program, data, Members.SIZE, Delays.NONE),
+                        cluster -> meter.scale(cluster, settings.keys()));
+        }
+    }
+
+    /** Returns three nodes that are set up in their system's usual way. */
+    private TlsCluster usualCluster(Kind kind, Path etcd, Path data) throws IOException {
+        return kind == Kind.QUORLITE
+                ? new JoinedQuorlite(settings.launcher(), data)
+                : new EtcdCommandCluster(etcd, data, Members.SIZE, Delays.NONE);
+    }
+
+    private interface ClusterMeasurement<C> {
+        void take(C cluster) throws IOException, InterruptedException;
     }
 
     /** Closes the cluster also after Ctrl-C, which does not reach the nodes that init and join start in the background. */
-    private void run(Kind kind, TlsCluster cluster) throws IOException, InterruptedException {
+    private static <C extends TlsCluster> void measure(C cluster, ClusterMeasurement<C> measurement)
+            throws IOException, InterruptedException {
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> abort(closed)));
         try (cluster) {
             cluster.start();
-            measure(kind, cluster);
+            measurement.take(cluster);
         } finally {
             closed.countDown();
         }
@@ -90,44 +123,10 @@ public final class Headline {
     private static void abort(CountDownLatch closed) {
         try {
             for (int second = 0; second < ABORT_SECONDS_MAX && !closed.await(1, TimeUnit.SECONDS); second++) {
-                ProcessHandle.current().children().forEach(ProcessHandle::destroy);
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private void measure(Kind kind, TlsCluster cluster) throws IOException, InterruptedException {
-        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-        List<ServerUsage> nodes = cluster.usage();
-        double megabytes = sum(nodes, ServerUsage::residentBytes) / Repetition.BYTES_PER_MEGABYTE;
-        add(IDLE_MEMORY, Unit.MEGABYTES, kind, Repetition.of(megabytes / nodes.size()));
-        try (StorageLoad load = StorageLoad.start(generator, cluster)) {
-            for (HeadlineStep step : HeadlineStep.SCHEDULE) {
-                nodes.forEach(ServerUsage::resetPeak);
-                long cpuBefore = sum(nodes, ServerUsage::cpuMicros);
-                PhaseResult result = load.run(step.phase());
-                long cpuMicros = sum(nodes, ServerUsage::cpuMicros) - cpuBefore;
-                String row = step.row();
-                if (row != null) {
-                    add(row, step.unit(), kind, step.sample(result, cpuMicros, sum(nodes, ServerUsage::peakBytes)));
-                }
-            }
-        }
-    }
-
-    private void add(String row, Unit unit, Kind kind, Repetition sample) {
-        rows.computeIfAbsent(row, name -> new Row(name, unit)).samples(kind).add(sample);
-        System.err.printf(
-                Locale.ROOT,
-                "%s: %s: %.0f %s%n",
-                kind.name().toLowerCase(Locale.ROOT),
-                row,
-                sample.value(),
-                unit.symbol());
-    }
-
-    private static long sum(List<ServerUsage> nodes, ToLongFunction<ServerUsage> quantity) {
-        return nodes.stream().mapToLong(quantity).sum();
     }
 }

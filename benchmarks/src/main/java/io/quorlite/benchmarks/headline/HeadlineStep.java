@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param row the name of the step's row in the results table, or null if the step only warms the servers up
  */
 record HeadlineStep(@Nullable String row, Phase phase) {
-    /** The steps in order. The times in the names count from the start of the first step. */
+    /** The headline's steps in order. The times in the names count from the start of the first step. */
     static final List<HeadlineStep> SCHEDULE = List.of(
             new HeadlineStep("updates, 64 clients, first 20 s", new Phase("update", 64, 20, 0)),
             new HeadlineStep("updates, 64 clients, seconds 20 to 50", new Phase("update", 64, 30, 0)),
@@ -26,6 +26,32 @@ record HeadlineStep(@Nullable String row, Phase phase) {
             new HeadlineStep("linearizable gets, 64 clients", new Phase("get", 64, 10, 0)),
             new HeadlineStep(null, new Phase("list", 4, 10, 0)),
             new HeadlineStep("lists of 500, 4 clients", new Phase("list", 4, 5, 0)));
+
+    /** The steps of the kine and edge scenarios. */
+    static final List<HeadlineStep> SHORT = afterWarmUp(45);
+
+    /** The steps of the scale scenario, in which creating the keys has already warmed the servers up. */
+    static final List<HeadlineStep> SCALE = afterWarmUp(20);
+
+    /** The steps behind a kube-apiserver. Creates come last, so that both systems list the same number of objects. */
+    static final List<HeadlineStep> API_SERVER = List.of(
+            new HeadlineStep(null, new Phase("update", 64, 50, 0)),
+            new HeadlineStep("updates, 64 clients", new Phase("update", 64, 10, 0)),
+            new HeadlineStep(null, new Phase("list", 4, 3, 0)),
+            new HeadlineStep("lists of 500, 4 clients", new Phase("list", 4, 7, 0)),
+            new HeadlineStep(null, new Phase("create", 64, 5, 0)),
+            new HeadlineStep("creates, 64 clients", new Phase("create", 64, 10, 0)));
+
+    private static List<HeadlineStep> afterWarmUp(int seconds) {
+        return List.of(
+                new HeadlineStep(null, new Phase("update", 64, seconds, 0)),
+                new HeadlineStep("updates, 64 clients", new Phase("update", 64, 10, 0)),
+                new HeadlineStep("updates, 1 client", new Phase("update", 1, 5, 0)),
+                new HeadlineStep(null, new Phase("get", 64, 7, 0)),
+                new HeadlineStep("linearizable gets, 64 clients", new Phase("get", 64, 5, 0)),
+                new HeadlineStep(null, new Phase("list", 4, 3, 0)),
+                new HeadlineStep("lists of 500, 4 clients", new Phase("list", 4, 5, 0)));
+    }
 
     /** Returns the unit of the step's main value. At a fixed rate, all servers have the same throughput. */
     Unit unit() {

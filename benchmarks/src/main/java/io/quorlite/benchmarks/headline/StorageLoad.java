@@ -6,6 +6,7 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A running instance of the load generator {@code benchmarks/storageload}. Not thread-safe. */
@@ -15,7 +16,7 @@ final class StorageLoad implements AutoCloseable {
     /**
      * A period of uniform load.
      *
-     * @param request update, get or list
+     * @param request update, get or list; for a kube-apiserver, create, update or list
      * @param clients the maximum number of requests in flight
      * @param perSecond the total request rate, or 0 for as many requests as possible
      */
@@ -42,11 +43,11 @@ final class StorageLoad implements AutoCloseable {
     }
 
     /** Starts the program, and waits until it has created its objects in the cluster. */
-    static StorageLoad start(Path program, TlsCluster cluster) throws IOException {
-        StorageLoad load = new StorageLoad(new ProcessBuilder(
-                        program.toString(),
-                        "-endpoints=" + String.join(",", cluster.endpoints()),
-                        "-pki=" + cluster.pki())
+    static StorageLoad start(Path program, TlsCluster cluster, String... flags) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(), "-endpoints=" + String.join(",", cluster.endpoints()), "-pki=" + cluster.pki()));
+        command.addAll(List.of(flags));
+        StorageLoad load = new StorageLoad(new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());
         var unusedReady = load.readLine();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Three nodes that require mutual TLS. Closing stops the nodes and deletes their files, also after a failed start. */
+/** One or more nodes that require mutual TLS. Closing stops the nodes and deletes their files, also after a failed start. */
 interface TlsCluster extends AutoCloseable {
     void start() throws IOException, InterruptedException;
 

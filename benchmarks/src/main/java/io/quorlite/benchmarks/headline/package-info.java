@@ -1,5 +1,5 @@
 /**
- * The headline benchmark: three nodes with mutual TLS under Kubernetes' requests, which the Go program in
+ * The headline benchmark and its variants: nodes with mutual TLS under Kubernetes' requests, which the Go program in
  * {@code benchmarks/storageload} sends.
  */
 @NullMarked

@@ -23,17 +23,18 @@ final class BenchmarkReport {
 
     private BenchmarkReport() {}
 
-    static String of(BenchmarkEnvironment circumstances, List<Row> rows) {
+    static String of(BenchmarkEnvironment circumstances, String baseline, List<Row> rows) {
         StringBuilder page = new StringBuilder("<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">")
-                .append("<title>Quorlite and etcd, side by side</title><style>")
+                .append("<title>Quorlite and " + baseline + ", side by side</title><style>")
                 .append(STYLE)
-                .append("</style><h1>Quorlite and etcd, side by side</h1><p class=\"how\">")
+                .append("</style><h1>Quorlite and " + baseline + ", side by side</h1><p class=\"how\">")
                 .append(escape(circumstances.sentence()))
-                .append("</p><p>Ratio of Quorlite's result to etcd's: the dot is the median over the repetitions,"
-                        + " and the line is the range. Green is better than etcd.</p>");
+                .append("</p><p>Ratio of Quorlite's result to " + baseline
+                        + "'s: the dot is the median over the repetitions,"
+                        + " and the line is the range. Green is better than " + baseline + ".</p>");
         plot(page, "Rate, time, memory", rows, true);
         plot(page, "Server CPU time per operation, row or event", rows, false);
-        table(page, rows);
+        table(page, baseline, rows);
         return page.append("</html>\n").toString();
     }
 
@@ -48,9 +49,10 @@ final class BenchmarkReport {
         }
     }
 
-    private static void table(StringBuilder page, List<Row> rows) {
-        page.append("<h2>Medians</h2><table><thead><tr><th>benchmark<th>unit<th>Quorlite<th>etcd<th>ratio")
-                .append("<th>p50 ms<th>etcd<th>p99 ms<th>etcd<th>CPU µs<th>etcd<th>peak MB<th>etcd</tr></thead>");
+    private static void table(StringBuilder page, String baseline, List<Row> rows) {
+        page.append("<h2>Medians</h2><table><thead><tr><th>benchmark<th>unit<th>Quorlite<th>" + baseline + "<th>ratio")
+                .append("<th>p50 ms<th>" + baseline + "<th>p99 ms<th>" + baseline + "<th>CPU µs<th>" + baseline
+                        + "<th>peak MB<th>" + baseline + "</tr></thead>");
         for (Row row : rows) {
             double ratio = Row.medianOf(row.ratios(Repetition::value));
             boolean better = row.unit().moreIsBetter() ? ratio >= 1 : ratio <= 1;

@@ -11,11 +11,16 @@ import java.util.function.ToDoubleFunction;
  * range of the ratios between Quorlite's and etcd's corresponding repetitions.
  */
 public final class MarkdownTable {
-    public static final String HEADER = """
-            | benchmark | unit | Quorlite | etcd | ratio (range) | p50 ms, Quorlite | etcd | ratio | p99 ms, Quorlite | etcd | ratio | server CPU µs per item, Quorlite | etcd | ratio (range) | peak MB, Quorlite | etcd | errors, Quorlite | etcd |
+    private static final String HEADER = """
+            | benchmark | unit | Quorlite | BASELINE | ratio (range) | p50 ms, Quorlite | BASELINE | ratio | p99 ms, Quorlite | BASELINE | ratio | server CPU µs per item, Quorlite | BASELINE | ratio (range) | peak MB, Quorlite | BASELINE | errors, Quorlite | BASELINE |
             | --- | --- | ---: | ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | --- | ---: | ---: | ---: | ---: |""";
 
     private MarkdownTable() {}
+
+    /** Returns the table's first two lines, for a comparison with the system named {@code baseline}. */
+    public static String header(String baseline) {
+        return HEADER.replace("BASELINE", baseline);
+    }
 
     public static String line(Row row) {
         StringBuilder line = new StringBuilder("| ")

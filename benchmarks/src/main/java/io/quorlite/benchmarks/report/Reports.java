@@ -10,9 +10,10 @@ import java.util.List;
 public final class Reports {
     private Reports() {}
 
-    public static void write(Path folder, BenchmarkEnvironment circumstances, List<Row> rows) throws IOException {
+    public static void write(Path folder, BenchmarkEnvironment circumstances, String baseline, List<Row> rows)
+            throws IOException {
         Files.createDirectories(folder);
         Files.writeString(folder.resolve("compare.json"), JsonReport.of(circumstances, rows));
-        Files.writeString(folder.resolve("compare.html"), BenchmarkReport.of(circumstances, rows));
+        Files.writeString(folder.resolve("compare.html"), BenchmarkReport.of(circumstances, baseline, rows));
     }
 }

@@ -5,13 +5,15 @@ import io.quorlite.benchmarks.load.ClusterConnections;
 import io.quorlite.benchmarks.load.LoadResult;
 import io.quorlite.benchmarks.load.Puts;
 import io.quorlite.benchmarks.servers.ServerGroup;
+import io.quorlite.benchmarks.servers.ServerProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Measures puts while strace delays every fsync and fdatasync of both servers by 2 ms, to simulate a real disk. */
 final class SlowSync {
-    private static final int DELAY_MICROS = 2_000;
+    private static final Duration DELAY = Duration.ofMillis(2);
     private static final double WARM_UP_SECONDS = 80;
     private static final List<Integer> IN_FLIGHT = List.of(1, 16, 128, 1000);
 
@@ -28,17 +30,7 @@ final class SlowSync {
                 .flatMap(value -> IN_FLIGHT.stream()
                         .map(width -> "put " + value.name + ", fdatasync 2 ms slower, " + width + " in flight"))
                 .toList();
-        // With --seccomp-bpf, strace stops the server only at the traced calls and barely slows the others.
-        List<String> strace = List.of(
-                "strace",
-                "-f",
-                "--seccomp-bpf",
-                "-o",
-                "/dev/null",
-                "-e",
-                "trace=fdatasync,fsync",
-                "-e",
-                "inject=fdatasync,fsync:delay_enter=" + DELAY_MICROS);
+        List<String> strace = ServerProcess.delayingSyncs(DELAY);
         return new Scenario(
                 "slow sync", Scenario.inOrder(Unit.PER_SECOND, names), strace, new SlowSync(keys, seconds)::run);
     }

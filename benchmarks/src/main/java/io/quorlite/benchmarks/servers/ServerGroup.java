@@ -11,6 +11,7 @@ public final class ServerGroup implements AutoCloseable {
     /** The server implementation. */
     public enum Kind {
         QUORLITE,
+        /** etcd, or kine in the scenario that compares with kine. */
         ETCD
     }
 
@@ -21,7 +22,6 @@ public final class ServerGroup implements AutoCloseable {
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<String> tracer;
-    private final List<String> tlsOptions = new ArrayList<>();
 
     /**
      * Creates a cluster without starting it.
@@ -38,24 +38,6 @@ public final class ServerGroup implements AutoCloseable {
             clientPorts.add(Scratch.freePort());
             peerPorts.add(Scratch.freePort());
         }
-    }
-
-    /**
-     * Creates an etcd cluster that requires mutual TLS from clients and peers, without starting it.
-     *
-     * @param pki a directory with {@code ca.crt}, and with {@code client.crt} and {@code client.key}, which all members
-     *     use as servers and as clients
-     */
-    public static ServerGroup etcdWithTls(Path program, Path directory, int nodes, Path pki) throws IOException {
-        ServerGroup group = new ServerGroup(Kind.ETCD, program, directory, nodes, List.of());
-        for (String prefix : List.of("--", "--peer-")) {
-            group.tlsOptions.addAll(List.of(
-                    prefix + "client-cert-auth",
-                    prefix + "trusted-ca-file=" + pki.resolve("ca.crt"),
-                    prefix + "cert-file=" + pki.resolve("client.crt"),
-                    prefix + "key-file=" + pki.resolve("client.key")));
-        }
-        return group;
     }
 
     public Kind kind() {
@@ -78,7 +60,6 @@ public final class ServerGroup implements AutoCloseable {
         Path log = directory.resolve("n" + (number + 1) + ".log");
         List<String> command = new ArrayList<>(tracer);
         command.addAll(kind == Kind.ETCD ? etcd(number) : quorlite(number));
-        command.addAll(tlsOptions);
         return ServerProcess.start(command, log, !tracer.isEmpty());
     }
 
@@ -166,7 +147,7 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     private List<String> etcd(int member) {
-        String scheme = tlsOptions.isEmpty() ? "http://" : "https://";
+        String scheme = "http://";
         String client = scheme + "127.0.0.1:" + clientPorts.get(member);
         String peer = scheme + "127.0.0.1:" + peerPorts.get(member);
         return List.of(

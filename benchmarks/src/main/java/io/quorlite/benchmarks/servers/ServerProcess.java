@@ -1,16 +1,24 @@
 package io.quorlite.benchmarks.servers;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A server process under test. */
 public final class ServerProcess implements AutoCloseable {
+    private static final int LOG_TAIL_BYTES = 4_096;
+
     private final Process process;
+    private final Path log;
     private final boolean traced;
 
-    private ServerProcess(Process process, boolean traced) {
+    private ServerProcess(Process process, Path log, boolean traced) {
+        this.log = log;
         this.process = process;
         this.traced = traced;
     }
@@ -25,10 +33,36 @@ public final class ServerProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        return new ServerProcess(process, traced);
+        return new ServerProcess(process, log, traced);
     }
 
-    ServerUsage usage() {
+    /** Returns a tracer command that adds {@code delay} to each fsync and fdatasync of its child process. */
+    public static List<String> delayingSyncs(Duration delay) {
+        // With --seccomp-bpf, strace stops the server only at the traced calls and barely slows the others.
+        return List.of(
+                "strace",
+                "-f",
+                "--seccomp-bpf",
+                "-o",
+                "/dev/null",
+                "-e",
+                "trace=fdatasync,fsync",
+                "-e",
+                "inject=fdatasync,fsync:delay_enter=" + TimeUnit.MICROSECONDS.convert(delay));
+    }
+
+    /** Throws an exception with the end of the server's log if the server has exited. */
+    public void requireRunning() throws IOException {
+        if (!process.isAlive()) {
+            try (InputStream in = Files.newInputStream(log)) {
+                in.skipNBytes(Math.max(0, Files.size(log) - LOG_TAIL_BYTES));
+                throw new IOException("a server has exited with code " + process.exitValue() + "; " + log.getFileName()
+                        + " ends with:\n" + new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    public ServerUsage usage() {
         return new ServerUsage(pid());
     }
 
@@ -37,7 +71,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Sends SIGKILL and waits for the process to exit. */
-    void kill() {
+    public void kill() {
         server().destroyForcibly();
         await(process.destroyForcibly());
     }

@@ -26,6 +26,11 @@ public record ServerUsage(long pid) {
         return statusKilobytes("VmRSS:") * 1024;
     }
 
+    /** Returns the resident memory in bytes without mapped files, whose pages the kernel can evict. */
+    public long anonymousBytes() {
+        return statusKilobytes("RssAnon:") * 1024;
+    }
+
     /** Returns the peak resident memory in bytes since the start or the last {@link #resetPeak}. */
     public long peakBytes() {
         return statusKilobytes("VmHWM:") * 1024;

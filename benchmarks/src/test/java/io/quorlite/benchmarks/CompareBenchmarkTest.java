@@ -1,0 +1,40 @@
+package io.quorlite.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class CompareBenchmarkTest {
+    @ParameterizedTest
+    @CsvSource({
+        "--seconds 3, --seconds does not apply",
+        "--scenario edge --keys 9000, --keys does not apply",
+        "--scenario edge --nodes 3, --scenario does not apply",
+        "--kine kine, --kine does not apply",
+        "--kube-apiserver server, --kube-apiserver does not apply",
+        "--scenario kine --kine kine --etcd etcd, --etcd does not apply",
+        "--scenario kine, add --kine PATH",
+        "--scenario apiserver --kube-apiserver ./missing, install the program"
+    })
+    void rejectsWrongOptionsBeforeStartingAnything(String options, String message, @TempDir Path root) {
+        List<String> arguments = new ArrayList<>(List.of("--root", root.toString()));
+        arguments.addAll(List.of(options.split(" ")));
+        StringWriter err = new StringWriter();
+
+        int exitCode = new CommandLine(new CompareBenchmark())
+                .setErr(new PrintWriter(err))
+                .execute(arguments.toArray(String[]::new));
+
+        assertThat(exitCode).isEqualTo(2);
+        assertThat(err.toString()).contains(message);
+        assertThat(root).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorlite.benchmarks;
+
+import org.jspecify.annotations.NullMarked;
