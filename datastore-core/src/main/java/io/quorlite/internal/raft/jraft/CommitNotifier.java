@@ -1,12 +1,9 @@
 package io.quorlite.internal.raft.jraft;
 
 import io.quorlite.sofajraft.ReplicatorGroup;
-import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.core.Replicator;
 import io.quorlite.sofajraft.entity.PeerId;
-import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesResponse;
-import io.quorlite.sofajraft.rpc.RpcResponseClosureAdapter;
 import io.quorlite.sofajraft.util.ThreadId;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a new commit index to followers and learners immediately if no further entry would carry it. SOFAJRaft would
- * wait for the next heartbeat, up to a fifth of the election timeout. This class triggers a heartbeat at once, with at
- * most one in flight per member.
+ * wait for the next heartbeat, up to a fifth of the election timeout. This class sends a {@link OneWayHeartbeat} at
+ * once. If that heartbeat is lost, the next periodic heartbeat carries the commit index.
  *
  * <p>A heartbeat carries the commit index only up to the member's acknowledged index, so the heartbeat waits for
- * outstanding acknowledgements. Thread-safe.
+ * outstanding acknowledgements. A member that has stopped acknowledging entries therefore gets no notifications.
+ * Thread-safe.
  */
 public final class CommitNotifier implements ReplicationListener {
     private final long selfId;
@@ -59,7 +57,7 @@ public final class CommitNotifier implements ReplicationListener {
     public void answered(long memberId) {
         for (Peer peer : peers) {
             if (peer.memberId == memberId) {
-                peer.answered();
+                peer.sendIfAcknowledged();
             }
         }
     }
@@ -77,22 +75,12 @@ public final class CommitNotifier implements ReplicationListener {
     }
 
     private static final class Peer {
-        private enum State {
-            IDLE,
-            /**
-             * The leader is waiting for the follower to acknowledge the committed entries, because until then a
-             * heartbeat cannot carry the new commit index.
-             */
-            WAITING,
-            /** A heartbeat with the new commit index is in flight to the follower. */
-            TELLING
-        }
-
         private final PeerId id;
         private final long memberId;
         private final ReplicatorGroup group;
-        private State state = State.IDLE; // guarded by this
-        private long wanted; // guarded by this
+
+        /** The commit index that the member has not been sent yet, or 0 if there is none. Guarded by this. */
+        private long unsentIndex;
 
         Peer(PeerId id, ReplicatorGroup group) {
             this.id = id;
@@ -102,58 +90,28 @@ public final class CommitNotifier implements ReplicationListener {
 
         void offer(long index) {
             synchronized (this) {
-                wanted = Math.max(wanted, index);
-                if (state != State.IDLE) {
-                    return;
-                }
+                unsentIndex = index;
             }
-            sendOrWait();
+            sendIfAcknowledged();
         }
 
-        void answered() {
-            synchronized (this) {
-                if (state != State.WAITING) {
-                    return;
-                }
+        void sendIfAcknowledged() {
+            if (takeUnsentIndex()) {
+                OneWayHeartbeat.send(group, id);
             }
-            sendOrWait();
         }
 
-        private void sendOrWait() {
-            ThreadId replicator = group.getReplicator(id);
-            long sent;
-            synchronized (this) {
-                if (state == State.TELLING) {
-                    return; // another thread is sending the heartbeat
-                }
-                if (replicator == null) {
-                    state = State.IDLE;
-                    return;
-                }
-                // Read under the lock, so that a response handled after this point sees the state WAITING.
-                if (Replicator.getNextIndexUnsafe(replicator) - 1 < wanted) {
-                    state = State.WAITING;
-                    return;
-                }
-                state = State.TELLING;
-                sent = wanted;
+        /**
+         * Returns whether a heartbeat can now carry the unsent commit index. The member's next index is read under the
+         * lock, so that a response that is handled later still finds the unsent index.
+         */
+        private synchronized boolean takeUnsentIndex() {
+            ThreadId replicator = unsentIndex == 0 ? null : group.getReplicator(id);
+            if (replicator != null && Replicator.getNextIndexUnsafe(replicator) - 1 < unsentIndex) {
+                return false;
             }
-            group.sendHeartbeat(id, new RpcResponseClosureAdapter<AppendEntriesResponse>() {
-                @Override
-                public void run(Status status) {
-                    heartbeatDone(sent, status.isOk());
-                }
-            });
-        }
-
-        private void heartbeatDone(long sent, boolean ok) {
-            synchronized (this) {
-                state = State.IDLE;
-                if (!ok || wanted <= sent) {
-                    return;
-                }
-            }
-            sendOrWait();
+            unsentIndex = 0;
+            return replicator != null;
         }
     }
 }

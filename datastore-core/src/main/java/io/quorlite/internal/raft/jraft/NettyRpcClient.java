@@ -139,7 +139,7 @@ final class NettyRpcClient implements RpcClient {
 
     /**
      * Sends a request to another member and passes the response to {@code callback}. Serialises the request before
-     * returning, because SOFAJRaft reuses its buffers.
+     * returning, because SOFAJRaft reuses its buffers. The callback of a {@link OneWayHeartbeat} gets no response.
      */
     @Override
     public void invokeAsync(
@@ -177,10 +177,14 @@ final class NettyRpcClient implements RpcClient {
                     "AppendEntries was not sent: this member is no longer the leader of term " + append.getTerm()));
             return;
         }
+        long memberId = PeerIds.memberId(endpoint);
+        if (OneWayHeartbeat.takeMark()) {
+            transport().send(memberId, kind.kind(), ProtoBody.request(message));
+            return;
+        }
         long timeoutNanos = options == null
                 ? TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
                 : options.responseTimeoutNanos(kind, timeoutMillis);
-        long memberId = PeerIds.memberId(endpoint);
         PeerResponses.Request tracked =
                 options == null ? null : options.responses().sent(memberId, message);
         ReplyListener reply = new ReplyListener() {

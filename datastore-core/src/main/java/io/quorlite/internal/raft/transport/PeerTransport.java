@@ -201,13 +201,18 @@ public class PeerTransport implements AutoCloseable {
     }
 
     /** Sends a one-way message. It is dropped if there is no connection or the outbound queue is full. */
-    public void send(long memberId, int kind, byte[] payload) {
+    public final void send(long memberId, int kind, byte[] payload) {
+        send(memberId, kind, FrameBody.of(payload));
+    }
+
+    /** Sends a one-way message whose payload is serialised on the calling thread. */
+    public void send(long memberId, int kind, FrameBody body) {
         OutboundPeer peer = peer(memberId);
         PeerConnection connection = peer.connection();
         if (connection == null) {
             peer.wake();
         } else {
-            boolean unused = connection.send(kind, FrameBody.of(payload));
+            boolean unused = connection.send(kind, body);
         }
     }
 

@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ final class EngineMember implements AutoCloseable {
     /** The thread that handled the last response from another member. */
     volatile @Nullable Thread answeredOn;
 
+    /** The number of AppendEntries responses that this member has handled, including those to heartbeats. */
+    final AtomicInteger responses = new AtomicInteger();
+
+    /** The member's notifier. The state machine does not call it. */
+    final CommitNotifier notifier;
+
     final SlowDisk disk = new SlowDisk();
     private final MemoryLogStorage log = new MemoryLogStorage(disk);
     private final MemoryVoteStorage votes = new MemoryVoteStorage(disk);
@@ -60,6 +67,7 @@ final class EngineMember implements AutoCloseable {
     EngineMember(long id, AddressBook book, List<Long> members, int electionTimeoutMillis) {
         this.electionTimeoutMillis = electionTimeoutMillis;
         this.id = id;
+        this.notifier = new CommitNotifier(id);
         this.book = book;
         this.members = members;
     }
@@ -232,11 +240,15 @@ final class EngineMember implements AutoCloseable {
 
     private final class Answers implements ReplicationListener {
         @Override
-        public void replicators(ReplicatorGroup replicators) {}
+        public void replicators(ReplicatorGroup replicators) {
+            notifier.replicators(replicators);
+        }
 
         @Override
         public void answered(long memberId) {
             answeredOn = Thread.currentThread();
+            notifier.answered(memberId);
+            responses.incrementAndGet();
         }
     }
 }

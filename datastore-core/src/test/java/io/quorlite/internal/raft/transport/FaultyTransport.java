@@ -46,9 +46,18 @@ public final class FaultyTransport extends PeerTransport {
     }
 
     @Override
-    public void send(long memberId, int kind, byte[] payload) {
-        if (network.fate(self, memberId) != Fate.IS_LOST) {
-            super.send(memberId, kind, payload);
+    public void send(long memberId, int kind, FrameBody body) {
+        Fate fate = network.fateOfRequest(self, memberId, kind);
+        if (fate == Fate.IS_LOST) {
+            return;
+        }
+        FrameBody copy = FrameBody.of(bytes(body));
+        boolean delayed = kind <= PeerKinds.ENGINE_LAST && (fate == Fate.IS_LATE || fate == Fate.COMES_TWICE);
+        if (delayed) {
+            network.after(network.lateNanos(), () -> super.send(memberId, kind, copy));
+        }
+        if (!delayed || fate == Fate.COMES_TWICE) {
+            super.send(memberId, kind, copy);
         }
     }
 
