@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a two-node
+ * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a
  * cluster, so that the JVM records the classes that they load. The launcher script runs it once per build; nodes and
  * commands then start in about half the time. The nodes stop when the JVM exits. Not thread-safe.
  *
@@ -49,6 +49,12 @@ final class TrainingRun {
      * recorded.
      */
     private static final long IDLE_MILLIS = 2_000;
+
+    /**
+     * The standalone node gets this fraction of the cluster's rounds. That adds plaintext connections and a sole voter
+     * to the profiles, yet leaves most methods below C2's threshold until the cluster has run them too.
+     */
+    private static final int STANDALONE_ROUNDS_DIVISOR = 20;
 
     private final Path directory;
     private final boolean recordOnlyNodes;
@@ -69,10 +75,10 @@ final class TrainingRun {
     }
 
     /**
-     * Runs a standalone node and a two-node cluster in this JVM, so that the JVM records their classes.
+     * Runs a standalone node and a cluster in this JVM, so that the JVM records their classes.
      *
-     * @param rounds how often a workload of typical etcd calls is repeated against each node, so that the JVM can also
-     *     record method profiles; 0 for no workload
+     * @param rounds the rounds of {@link io.quorlite.agent.warmup.OrdinaryCalls} that the cluster serves, so that the
+     *     JVM can also record method profiles; 0 for no workload
      * @return false if any step failed; later steps run regardless
      */
     boolean run(int rounds) throws InterruptedException {
@@ -130,13 +136,13 @@ final class TrainingRun {
         } else {
             EtcdCalls.make(HOST, alone.clientPort());
         }
-        call(alone, rounds);
+        call(List.of(alone), rounds / STANDALONE_ROUNDS_DIVISOR);
     }
 
-    private void call(Host host, int rounds, String... options) {
+    private void call(List<Host> hosts, int rounds, String... options) {
         if (rounds > 0) {
-            List<String> commandLine =
-                    new ArrayList<>(List.of("warm-up", "--calls=" + host.clientPort(), "--rounds=" + rounds));
+            List<String> commandLine = new ArrayList<>(List.of("warm-up", "--rounds=" + rounds));
+            hosts.forEach(host -> commandLine.add("--calls=" + host.clientPort()));
             commandLine.addAll(List.of(options));
             executeOrThrow(commandLine.toArray(String[]::new));
         }
@@ -194,19 +200,24 @@ final class TrainingRun {
         setup.checkHost();
         setup.write();
         begin(first);
-        String token = token(first);
-
-        Host joiningNode = new Host("newcomer");
-        executeOrThrow(joiningNode.commandLine("join", token, "--no-start"));
-        begin(joiningNode);
-        executeOrThrow(joiningNode.commandLine(
-                "join", token)); // this second join finds the node running and waits until it has a role
-        for (Host member : List.of(first, joiningNode)) {
-            call(member, rounds, "--pki=" + new DataFolder(member.data()).pki());
+        Host second = join(first, "newcomer");
+        if (rounds > 0) {
+            // Only with a third voter does an entry commit before every follower has acknowledged it.
+            call(List.of(first, second, join(first, "third")), rounds, "--pki=" + new DataFolder(first.data()).pki());
         }
         if (!recordOnlyNodes) {
-            runStatusCommands(joiningNode);
+            runStatusCommands(second);
         }
+    }
+
+    private Host join(Host member, String name) throws IOException, InterruptedException {
+        String token = token(member);
+        Host joiningNode = new Host(name);
+        executeOrThrow(joiningNode.commandLine("join", token, "--no-start"));
+        begin(joiningNode);
+        // This second join finds the node running, and waits until the node has a role.
+        executeOrThrow(joiningNode.commandLine("join", token));
+        return joiningNode;
     }
 
     private void clusterOfProcesses() throws IOException {

@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.util.LibraryLoaderUtil;
 import picocli.CommandLine.Command;
@@ -46,12 +48,12 @@ final class WarmUpCommand extends AgentCommand {
     @Option(
             names = "--calls",
             paramLabel = "PORT",
-            description = "Send one request of each kind to the local node on this port.")
-    int calls;
+            description = "Send requests to the local node on this port. Repeat it for the nodes of a cluster.")
+    List<Integer> calls = new ArrayList<>();
 
     @Option(
             names = "--rounds",
-            description = "With --nodes or --calls: the number of times to repeat each typical request.")
+            description = "With --nodes or --calls: the number of times to read and update an object.")
     int rounds;
 
     @Option(names = "--pki", paramLabel = "DIRECTORY", description = "The directory with the certificates for --calls.")
@@ -68,10 +70,10 @@ final class WarmUpCommand extends AgentCommand {
         if (sqliteLibrary != null) {
             copySqliteLibrary(sqliteLibrary);
         }
-        if (calls != 0 && rounds > 0) {
+        if (!calls.isEmpty() && rounds > 0) {
             OrdinaryCalls.make("127.0.0.1", calls, pki, rounds);
-        } else if (calls != 0) {
-            EtcdCalls.make("127.0.0.1", calls);
+        } else if (!calls.isEmpty()) {
+            EtcdCalls.make("127.0.0.1", calls.get(0));
         }
         boolean succeeded = (rehearse == null || new TrainingRun(rehearse, false, err()).run(0))
                 && (nodes == null || new TrainingRun(nodes, true, err()).run(rounds))

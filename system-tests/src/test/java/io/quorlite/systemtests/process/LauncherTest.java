@@ -81,7 +81,7 @@ class LauncherTest {
         CommandResult command = RunningCommand.start(Launcher.path(), folder, options, "run", "--help")
                 .await(60);
 
-        assertThat(command.all()).contains(" -XX:FreqInlineSize=325 ", " -XX:MaxInlineLevel=6 ");
+        assertThat(command.all()).contains(" -XX:FreqInlineSize=325 ", " -XX:InlineSmallCode=500 ");
     }
 
     @Test
@@ -137,14 +137,37 @@ class LauncherTest {
         assertThat(tooSmall.err()).contains("limit is 255 MiB", "at least 256 MiB");
     }
 
-    /** Runs {@code run} in a mount namespace in which {@code file} is the only file below {@code /sys/fs/cgroup}. */
+    @Test
+    void requestsHugePagesOnlyInMadviseMode() throws Exception {
+        Path program = releaseWithFakeJava();
+        String option = "-XX:+UseTransparentHugePages";
+        String file = "mm/transparent_hugepage/enabled";
+
+        assertThat(withKernelFile(program, "", "/sys/kernel", file, "always [madvise] never")
+                        .out())
+                .contains(option);
+        for (CommandResult ended : List.of(
+                withKernelFile(program, "", "/sys/kernel", file, "always madvise [never]"),
+                withKernelFile(program, "", "/sys/kernel", file, "[always] madvise never"),
+                withKernelFile(program, "", "/sys/kernel", "another/file", "[madvise]"))) {
+            assertThat(ended.out()).contains("io.quorlite.agent.Main").doesNotContain(option);
+            assertThat(ended.err()).isEmpty();
+        }
+    }
+
     private CommandResult withLimit(Path program, String heap, String file, Object limit) throws Exception {
-        String script = "mount -t tmpfs tmpfs /sys/fs/cgroup && cd /sys/fs/cgroup && echo mounted && mkdir memory"
-                + " && echo " + limit + " >" + file + " && exec \"$0\" run";
+        return withKernelFile(program, heap, "/sys/fs/cgroup", file, limit);
+    }
+
+    /** Runs {@code run} in a mount namespace in which {@code file} is the only file below {@code directory}. */
+    private CommandResult withKernelFile(Path program, String heap, String directory, String file, Object content)
+            throws Exception {
+        String script = "mount -t tmpfs tmpfs " + directory + " && cd " + directory + " && echo mounted"
+                + " && mkdir -p $(dirname " + file + ") && echo '" + content + "' >" + file + " && exec \"$0\" run";
         CommandResult ended = RunningCommand.start(
                         Path.of("unshare"),
                         folder,
-                        Map.of("NODE_AGENT_HEAP", heap),
+                        Map.of("NODE_AGENT_HEAP", heap, "NODE_AGENT_JAVA_OPTIONS", ""),
                         "--map-root-user",
                         "--mount",
                         "sh",

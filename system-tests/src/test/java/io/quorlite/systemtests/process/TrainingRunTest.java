@@ -35,9 +35,9 @@ class TrainingRunTest {
     @Test
     void nodeOnlyTrainingRunCompletes() throws Exception {
         CommandResult rehearsal =
-                CommandResult.run(Launcher.path(), folder, "warm-up", "--nodes", folder.toString(), "--rounds", "2");
+                CommandResult.run(Launcher.path(), folder, "warm-up", "--nodes", folder.toString(), "--rounds", "300");
 
         assertThat(rehearsal.exitCode()).as(rehearsal.all()).isZero();
-        assertThat(rehearsal.all()).contains("changes the role of newcomer to voter", "node alone is stopping");
+        assertThat(rehearsal.all()).contains("changes the role of third to voter", "node alone is stopping");
     }
 }
