@@ -38,7 +38,8 @@ class CommitNotifierTest {
         assertThat(first.propose(0).get().isOk()).isTrue();
         awaitApplied(1);
         // A replicator keeps the heartbeat interval with which it started, so the new timeout needs a new leader.
-        group.members.forEach(member -> member.node().resetElectionTimeoutMs((int) TimeUnit.HOURS.toMillis(10)));
+        // A timeout above six hours would overflow SOFAJRaft's leader lease, and that leader would step down.
+        group.members.forEach(member -> member.node().resetElectionTimeoutMs((int) TimeUnit.HOURS.toMillis(1)));
         assertThat(first.node().transferLeadershipTo(PeerIds.of(leader.id)).isOk())
                 .isTrue();
         Polling.await("the leadership is transferred", () -> EngineGroup.leads(leader));
@@ -102,7 +103,7 @@ class CommitNotifierTest {
     }
 
     private void commitAndNotify() throws Exception {
-        assertThat(leader.propose(1).get().isOk()).isTrue();
+        assertThat(leader.propose(1).get()).matches(Status::isOk);
         notifyFollowers();
     }
 
