@@ -68,11 +68,15 @@ class IncrementsTest {
         }
         clients.shutdown();
 
+        for (InMemoryMember member : members) {
+            member.awaitApplied();
+        }
         members.forEach(InMemoryMember::close);
         for (long id = 1; id <= 3; id++) {
             assertThat(members.get((int) id - 1).fatal()).isNull();
             try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve(id + ".db"))) {
                 assertThat((int) SqliteDatabase.queryLong(file, "SELECT sum(n) FROM counter"))
+                        .as("the sum on member %d", id)
                         .isBetween(acknowledged.get(), acknowledged.get() + unknown.get());
             }
         }

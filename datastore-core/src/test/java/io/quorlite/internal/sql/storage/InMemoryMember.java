@@ -80,7 +80,8 @@ public final class InMemoryMember implements Replica, AutoCloseable {
         return database.open(this::awaitApplied, () -> false, timer);
     }
 
-    private void awaitApplied() throws SqlFailure {
+    /** Waits until the database has applied all committed entries. Closing the member discards unapplied entries. */
+    public void awaitApplied() throws SqlFailure {
         long index;
         try {
             index = log.readBarrier().join();
