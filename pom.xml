@@ -205,6 +205,30 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Deletes the project's jars of other versions. The scripts find jars by wildcard, so they would run the old version after a version change. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>${project.artifactId}-*.jar</include>
+                    <include>lib/datastore-*.jar</include><include>lib/etcd-grpc-shim-*.jar</include><include>lib/node-agent-*.jar</include>
+                    <include>lib/jepsen-style-tests-*.jar</include><include>lib/quorlite-*.jar</include>
+                  </includes>
+                  <excludes><exclude>**/*-${project.version}.jar</exclude><exclude>**/*-${project.version}-tests.jar</exclude></excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
