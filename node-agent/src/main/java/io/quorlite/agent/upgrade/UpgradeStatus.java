@@ -47,8 +47,10 @@ public record UpgradeStatus(State state, String text, String next) {
                 .flatMap(Optional::stream)
                 .max(Release::compareTo)
                 .orElse(cluster);
+        // An unfinished upgrade stays the goal, because the next upgrade cannot start before it is finalized.
+        boolean unfinished = newest.compareTo(cluster) > 0;
         Release goal = Release.of(binaryVersion)
-                .filter(own -> own.compareTo(newest) > 0)
+                .filter(own -> !unfinished && own.compareTo(newest) > 0)
                 .orElse(newest);
         List<String> behind = status.members().stream()
                 .filter(member -> isBehind(member.version(), goal))

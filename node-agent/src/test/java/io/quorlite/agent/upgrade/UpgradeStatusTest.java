@@ -57,6 +57,17 @@ class UpgradeStatusTest {
     }
 
     @Test
+    void suggestsFinishingThePreviousUpgradeBeforeTheNextOne() {
+        UpgradeStatus unfinalized = UpgradeStatus.of(cluster("0.2", "0.3.0", "0.3.0", "0.3.0"), "0.4.0");
+
+        assertThat(unfinalized.state()).isEqualTo(UpgradeStatus.State.TO_FINALIZE);
+        assertThat(unfinalized.text()).startsWith("All nodes run version 0.3, but the cluster version is still 0.2.");
+        assertThat(UpgradeStatus.of(cluster("0.2", "0.3.0", "0.2.0", "0.3.0"), "0.4.0")
+                        .text())
+                .startsWith("Still to be upgraded: n2.");
+    }
+
+    @Test
     void announcesConversionOfSqlDatabasesOnlyBeforeFinalizationTo03() {
         String databases = "\"databases\":"
                 + Json.write(List.of(
