@@ -1,14 +1,30 @@
 package io.quorlite.testing;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
-/** Helpers for copying members' data directories in tests. */
+/** Helpers for copying and unpacking directories in tests. */
 public final class Directories {
     private Directories() {}
+
+    /** Unpacks a zip file without directory entries, which {@code owner} finds as the resource {@code name}. */
+    public static void unzip(Class<?> owner, String name, Path into) throws IOException {
+        try (InputStream packed = owner.getResourceAsStream(name);
+                ZipInputStream files = new ZipInputStream(Objects.requireNonNull(packed, name))) {
+            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
+                Path unpacked = into.resolve(file.getName());
+                Files.createDirectories(Objects.requireNonNull(unpacked.getParent()));
+                Files.copy(files, unpacked);
+            }
+        }
+    }
 
     /** Copies a file or a directory tree. Skips files that a running member deletes during the copy. */
     public static void copy(Path from, Path to) throws IOException {

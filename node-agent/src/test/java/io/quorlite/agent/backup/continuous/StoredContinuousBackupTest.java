@@ -8,15 +8,13 @@ import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,14 +33,7 @@ class StoredContinuousBackupTest {
     void restoresFormat1() throws Exception {
         UploadingMembers stored = new UploadingMembers(temp);
         stored.passphraseFile = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
-        try (ZipInputStream zip =
-                new ZipInputStream(Objects.requireNonNull(getClass().getResourceAsStream("format-1.zip")))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = stored.directory.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip, file);
-            }
-        }
+        Directories.unzip(getClass(), "format-1.zip", stored.directory);
 
         ClientData first = stored.restore(
                 RecoveryPoint.atTime(Instant.parse("2027-01-05T14:01:30Z").toEpochMilli()));

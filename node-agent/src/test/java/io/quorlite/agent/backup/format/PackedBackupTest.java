@@ -13,6 +13,7 @@ import io.quorlite.internal.backup.PackedHeader;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -24,9 +25,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,12 +43,7 @@ class PackedBackupTest {
 
     @BeforeEach
     void unzipFixtures() throws IOException {
-        try (ZipInputStream zip =
-                new ZipInputStream(Objects.requireNonNull(PackedBackupTest.class.getResourceAsStream("backups.zip")))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Files.copy(zip, directory.resolve(entry.getName()));
-            }
-        }
+        Directories.unzip(getClass(), "backups.zip", directory);
         plain = directory.resolve("plain.db");
         file = directory.resolve("packed");
         unpacked = directory.resolve("unpacked");
