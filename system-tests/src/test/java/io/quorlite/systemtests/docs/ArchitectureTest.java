@@ -3,6 +3,7 @@ package io.quorlite.systemtests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.testing.SingleJdk;
+import io.quorlite.testing.api.ApiBaseline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,34 +24,14 @@ class ArchitectureTest {
     private static final int FILES_PER_PACKAGE_MAX = 40;
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
-    private static final List<String> LIBRARIES = List.of(
-            "datastore-core",
-            "datastore-sql-protocol",
-            "datastore-jdbc",
-            "datastore-client",
-            "datastore-testkit",
-            "etcd-grpc-shim");
-
     /** The API types that are in no baseline of the previous release. A type that is added here can never be removed. */
-    private static final Set<String> OTHER_API_TYPES = Set.of(
-            "AuthException",
-            "BackupFile",
-            "CorruptLogException",
-            "DamagedBackupException",
-            "DiskFullException",
-            "IndexMemory",
-            "RemoteProvider",
-            "RemovedFromClusterException",
-            "RestoreOptions",
-            "ScalarFunction",
-            "SqlOptions",
-            "StoreContents");
+    private static final Set<String> OTHER_API_TYPES = Set.of();
 
     @Test
     void publicTypesOutsideInternalPackagesAreExactlyTheApi() throws IOException {
         Set<String> api = new HashSet<>(OTHER_API_TYPES);
         List<String> exposed = new ArrayList<>();
-        for (String library : LIBRARIES) {
+        for (String library : ApiBaseline.LIBRARIES) {
             api.addAll(baseline(library));
             for (Path file : sources(ROOT.resolve(library + "/src/main/java"))) {
                 if (!ROOT.relativize(file).toString().contains("/internal/")
