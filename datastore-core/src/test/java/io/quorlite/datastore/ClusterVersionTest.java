@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.auth.AuthChange;
 import io.quorlite.auth.Caller;
+import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
@@ -83,15 +84,16 @@ class ClusterVersionTest {
 
     @Test
     void refusesToOpenStoreOfLaterVersion() throws Exception {
+        Release next = new Release(Release.THIS.major(), Release.THIS.minor() + 1);
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
-            var unused = store.system().commit(SystemTxn.put(RECORD, Bytes.utf8("0.4")));
+            var unused = store.system().commit(SystemTxn.put(RECORD, Bytes.utf8(next.toString())));
             assertThatThrownBy(() -> get(store.terminated())).hasCauseInstanceOf(VersionSkewException.class);
         }
 
         assertThatThrownBy(() -> Datastore.open(config))
                 .isInstanceOf(VersionSkewException.class)
-                .hasMessageContaining("install version 0.4");
+                .hasMessageContaining("install version " + next);
     }
 
     @Test

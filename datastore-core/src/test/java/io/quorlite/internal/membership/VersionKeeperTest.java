@@ -106,9 +106,9 @@ class VersionKeeperTest {
         start(3);
         pass(Duration.ofSeconds(1));
 
-        assertThat(version.isAtLeast(0, 3)).isTrue();
+        assertThat(version.isAtLeast(0, Release.THIS.minor())).isTrue();
         assertThat(version.isAtLeast(0, 1)).isTrue();
-        assertThat(version.isAtLeast(0, 4)).isFalse();
+        assertThat(version.isAtLeast(0, Release.THIS.minor() + 1)).isFalse();
         assertThat(version.isAtLeast(1, 0)).isFalse();
         assertThat(reached).isCompletedWithValue(true);
         assertThat(founding).isEmpty();
@@ -237,18 +237,19 @@ class VersionKeeperTest {
 
     @Test
     void onlySameOrNextReleaseIsCompatibleWithCluster() throws Exception {
-        Release previous = new Release(0, 2);
-        Release next = new Release(0, 4);
-        assertThat(Release.FIRST.obstacle(Release.FIRST)).isNull();
-        assertThat(Release.THIS.obstacle(previous)).isNull();
-        assertThat(Release.THIS.obstacle(Release.FIRST))
+        Release release = new Release(1, 3);
+        assertThat(release.obstacle(release)).isNull();
+        assertThat(release.obstacle(new Release(1, 2))).isNull();
+        assertThat(release.obstacle(new Release(1, 1)))
                 .isEqualTo(
-                        "version 0.3 does not work with a cluster of version 0.1: an upgrade cannot skip a minor version;"
-                                + " upgrade to version 0.2 first");
-        assertThat(Release.THIS.obstacle(next))
-                .isEqualTo("version 0.3 cannot read the data of a cluster of version 0.4; install version 0.4");
+                        "version 1.3 does not work with a cluster of version 1.1: an upgrade cannot skip a minor version;"
+                                + " upgrade to version 1.2 first");
+        assertThat(release.obstacle(new Release(1, 4)))
+                .isEqualTo("version 1.3 cannot read the data of a cluster of version 1.4; install version 1.4");
 
-        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.4"))).join();
+        Release next = new Release(Release.THIS.major(), Release.THIS.minor() + 1);
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8(next.toString())))
+                .join();
         assertThatThrownBy(() -> new ClusterVersion(records, Release.FIRST).require())
                 .isInstanceOf(VersionSkewException.class);
     }

@@ -28,7 +28,6 @@ import io.quorlite.faults.Waiting;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.EtcdClients;
-import io.quorlite.systemtests.fixture.FormerBuild;
 import io.quorlite.systemtests.fixture.PortProbe;
 import io.quorlite.systemtests.fixture.PortProbe.Port;
 import io.quorlite.testing.Full;
@@ -352,38 +351,12 @@ class IssuedCertificatesTest {
     }
 
     @Test
-    void nodeOfRelease02SignsExtraNamesAndRejectsMetricsOnlyCertificates() throws Exception {
-        FormerBuild former = FormerBuild.get();
-        AgentNode older = cluster.node(2);
-        AgentNode newer = cluster.node(3);
-        former.ok(older, "init", "--name", older.name(), "--advertise", older.address());
-        newer.joinBy(older, "--tls-san", "lb.example.org");
-        assertThat(presentedNames(newer)).contains("lb.example.org");
-        assertThat(newer.log()).doesNotContain("issued a new node certificate");
+    void refusesToRenewCertificateOfAnotherCluster() throws Exception {
+        AgentNode other = cluster.node(2);
+        other.init();
+        Path metrics = cluster.folder().resolve("other-metrics");
+        other.ok("certs", "issue", "m", "--role", "metrics", "--dir", metrics.toString());
 
-        Path metrics = cluster.folder().resolve("mixed-metrics");
-        Path client = cluster.folder().resolve("mixed-client");
-        assertThat(older.run("certs", "issue", "c", "--dir", client.toString()).err())
-                .contains("older version");
-        newer.ok("certs", "issue", "c", "--dir", client.toString());
-        assertThat(newer.ok("certs", "issue", "m", "--role", "metrics", "--dir", metrics.toString())
-                        .err())
-                .contains("until they are upgraded: " + older.name());
-        assertThat(admits(older, Port.ETCD, client, "client")).isTrue();
-        assertThat(admits(newer, Port.ETCD, metrics, "metrics")).isTrue();
-        for (Port port : Port.values()) {
-            assertThat(admits(older, port, metrics, "metrics")).as(port.name()).isFalse();
-        }
-        former.ok(older, "certs", "revoke", "c", "--yes");
-        Waiting.until("the revocation", LIMIT, () -> !admits(newer, Port.ETCD, client, "client"));
-
-        assertThat(newer.ok(
-                                "monitoring",
-                                "export",
-                                "--dir",
-                                cluster.folder().resolve("mixed").toString())
-                        .out())
-                .contains("admin.key", "export again after upgrading " + older.name());
         assertThat(node.exits(CONFLICT, "certs", "issue", "--renew", "--dir", metrics.toString())
                         .err())
                 .contains("belongs to cluster");

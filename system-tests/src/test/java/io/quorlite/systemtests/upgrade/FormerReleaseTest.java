@@ -1,13 +1,16 @@
 package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.agent.pki.Pem;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
+import io.quorlite.faults.Waiting;
+import io.quorlite.members.Release;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;
+import io.quorlite.systemtests.fixture.EtcdClients;
 import io.quorlite.systemtests.fixture.FormerBuild;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.systemtests.fixture.LauncherCopy;
@@ -18,39 +21,36 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A rolling upgrade from release 0.2 to this build under key-value and SQL load: mixed versions, rollback of broken binaries, manual rollback, and
- * finalization.
+ * A rolling upgrade from the previous release to this build under key-value and SQL load, with a continuous backup: mixed versions, rollback of broken
+ * binaries, manual rollback, and finalization.
  */
 @Full
 @RealTime
 class FormerReleaseTest {
     private static final int VERSION_SKEW = 10;
     private static final int WARNINGS = 12;
+    private static final int DNS_NAME = 2; // the type of a subject alternative name
     private static final long UPGRADE_SECONDS = 300;
 
     @Test
-    void upgradesClusterOfRelease02UnderLoad() throws Exception {
-        FormerBuild former = FormerBuild.get();
+    void upgradesClusterOfPreviousReleaseUnderLoad() throws Exception {
+        FormerBuild former = FormerBuild.previous();
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode n1 = cluster.node(1);
+            Path backup = Files.createDirectory(cluster.folder().resolve("continuous"));
             for (AgentNode node : cluster.nodes(1, 2, 3, 4, 5)) {
+                node.environment("NODE_AGENT_BACKUP_CONTINUOUS_TARGET", backup.toString());
                 // Keep the log short, so that joining members need a snapshot.
                 node.environment("NODE_AGENT_SNAPSHOT_ENTRIES", "100");
                 node.environment("NODE_AGENT_LOG_TAIL_ENTRIES", "50");
             }
-            former.ok(n1, "init", "--name", n1.name(), "--advertise", n1.address());
-            for (AgentNode next : cluster.nodes(2, 3)) {
-                former.ok(next, next.joining(n1.token()));
-            }
+            former.form(cluster.nodes(1, 2, 3));
             Diagnostics.saveOnFailure(cluster, () -> {
                 commandsWorkOnOlderNode(n1);
                 former.ok(n1, "sql", "--create", "app", "-c", "CREATE TABLE step (n INTEGER PRIMARY KEY)");
@@ -60,7 +60,7 @@ class FormerReleaseTest {
                         inserts.awaitProgress();
                         joinAcrossVersions(former, cluster);
                         if (Effort.isFull()) { // UpgradeTest covers a broken binary without load
-                            checkBrokenBinariesAreRolledBack(cluster);
+                            checkBrokenBinariesAreRolledBack(former, cluster);
                         }
                         upgradeAndRollBackOne(former, n1);
                         inserts.awaitProgress();
@@ -68,19 +68,21 @@ class FormerReleaseTest {
                         load.judge();
                     }
                     cluster.awaitSameHash();
-                    finalizationEnablesPageReplication(n1, inserts);
+                    inserts.awaitProgress();
+                    finalizeUpgrade(n1, former.release());
                     checkRollbackIsRefused(former, n1);
                     inserts.awaitProgress();
-                    inserts.judge(cluster.nodes());
+                    inserts.close();
+                    cluster.awaitSameHash();
+                    restoreContinuousBackup(cluster, backup);
+                    inserts.judge(cluster.nodes()); // including the restored node
                 }
-                cluster.awaitSameHash();
-                noNodeHadDiverged(cluster);
                 everyNodeHasTheSqlRows(cluster);
             });
         }
     }
 
-    /** Runs this build's commands against a node of release 0.2. */
+    /** Runs this build's commands against a node of the previous release. */
     private static void commandsWorkOnOlderNode(AgentNode older) throws Exception {
         assertThat(older.roles()).hasSize(3).containsValue("voter");
         assertThat(older.members()).hasSize(3);
@@ -100,50 +102,50 @@ class FormerReleaseTest {
         AgentNode n5 = cluster.node(5);
         n1.ok("restart");
         n1.ok("move-leader", n1.name());
-        n1.ok("sql", "app", "-c", "INSERT INTO step VALUES (1)"); // this build leads followers of release 0.2
+        n1.ok("sql", "app", "-c", "INSERT INTO step VALUES (1)"); // this build leads followers of the previous release
         // The load alone may not have exceeded the snapshot interval yet, so write enough entries to compact the log.
         n1.ok("sql", "app", "-c", "CREATE TABLE filler (n);" + "INSERT INTO filler VALUES (0);".repeat(200));
         former.ok(n4, n4.joining(n1.token()));
         cluster.node(2).ok("certs", "renew");
 
         former.ok(n1, "restart"); // now every possible leader runs the old release
-        n5.joinBy(n1);
+        n5.joinBy(n1, "--tls-san", "lb.example.org");
+        assertThat(Pem.certificates(Files.readString(n5.pki("node.crt"))).get(0).getSubjectAlternativeNames())
+                .contains(List.of(DNS_NAME, "lb.example.org"));
         n5.ok("certs", "renew");
         n5.ok("sql", "app", "-c", "INSERT INTO step VALUES (2)");
 
-        // Release 0.2, which n4 runs, calls a snapshot a copy.
-        assertThat(Files.readString(n4.directory().resolve("node.log"))).contains("installed a copy");
+        assertThat(Files.readString(n4.directory().resolve("node.log"))).contains("installed a snapshot");
         assertThat(Files.readString(n5.directory().resolve("node.log"))).contains("installed a snapshot");
     }
 
-    private static void finalizationEnablesPageReplication(AgentNode node, SqlInsertLoad inserts) throws Exception {
-        inserts.awaitProgress();
-        assertThatThrownBy(() -> readThroughTempTable(node)).hasMessageContaining("upgrade finalize");
-        assertThat(node.ok("upgrade", "finalize", "--yes").out()).contains("replicates that whole database once");
-        inserts.awaitProgress();
-        assertThat(readThroughTempTable(node)).isEqualTo(3);
+    private static void finalizeUpgrade(AgentNode node, Release previous) throws Exception {
+        assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(previous.toString());
+        node.ok("upgrade", "finalize", "--yes");
+        assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(Release.THIS.toString());
     }
 
-    /** Copies the table {@code step} to a TEMP table, and returns the sum of its rows. */
-    private static int readThroughTempTable(AgentNode node) throws SQLException {
-        try (Connection connection = SqlInsertLoad.connect(List.of(node));
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TEMP TABLE scratch AS SELECT n FROM step");
-            try (ResultSet sum = statement.executeQuery("SELECT sum(n) FROM scratch")) {
-                assertThat(sum.next()).isTrue();
-                return sum.getInt(1);
-            }
-        }
-    }
+    /** Restores the continuous backup on a fresh host. The previous release began the backup, and this build continued it. */
+    private static void restoreContinuousBackup(AgentCluster cluster, Path target) throws Exception {
+        AgentNode source = cluster.node(1);
+        long revision = EtcdClients.put(source.channel(), "last", "");
+        Waiting.until(
+                "the upload of revision " + revision,
+                Duration.ofSeconds(UPGRADE_SECONDS),
+                () -> source.status()
+                                .getAsJsonObject("continuousBackup")
+                                .get("revision")
+                                .getAsLong()
+                        >= revision);
+        assertThat(source.ok("backup", "list", target.toString()).out().lines())
+                .as("ranges without a gap")
+                .hasSize(1);
 
-    /** Checks that the conversion to page replication found equal rows. It replaces a node's rows with the leader's, so a later comparison would not show a difference. */
-    @SafetyVerdict
-    private static void noNodeHadDiverged(AgentCluster cluster) {
-        for (AgentNode node : cluster.nodes()) {
-            assertThat(node.directory().resolve("db/sql"))
-                    .isDirectoryContaining("glob:**.db")
-                    .isDirectoryNotContaining("glob:**.diverged");
-        }
+        AgentNode fresh = cluster.node(6);
+        assertThat(fresh.ok("restore", target.toString(), "--name", fresh.name(), "--advertise", fresh.address())
+                        .all())
+                .doesNotContain("verified only in part");
+        assertThat(fresh.stored()).containsEntry("last", revision).containsAllEntriesOf(source.stored());
     }
 
     @SafetyVerdict
@@ -156,21 +158,21 @@ class FormerReleaseTest {
         }
     }
 
-    private static void checkBrokenBinariesAreRolledBack(AgentCluster cluster) throws Exception {
+    private static void checkBrokenBinariesAreRolledBack(FormerBuild former, AgentCluster cluster) throws Exception {
         AgentNode node = cluster.node(1);
         Path dying = LauncherCopy.replaceRunCommand(LauncherCopy.create(cluster, "dying"), "exit 1");
-        checkRolledBack(node, dying);
+        checkRolledBack(former, node, dying);
         Path database = node.directory().resolve("db/quorlite.db");
         Path harmful = LauncherCopy.replaceRunCommand(
                 LauncherCopy.create(cluster, "harmful"),
                 "head -c 65536 /dev/urandom >'" + database + "'; echo 'it cannot read the data' >&2; exit 11");
-        checkRolledBack(node, harmful);
+        checkRolledBack(former, node, harmful);
     }
 
-    private static void checkRolledBack(AgentNode node, Path program) throws Exception {
+    private static void checkRolledBack(FormerBuild former, AgentNode node, Path program) throws Exception {
         CommandResult upgrade = node.begin(program, "upgrade", "run").await(UPGRADE_SECONDS);
         assertThat(upgrade.exitCode()).as(upgrade.all()).isNotZero();
-        assertThat(upgrade.err()).contains("is serving again with version 0.2");
+        assertThat(upgrade.err()).contains("is serving again with version " + former.release());
     }
 
     /** Upgrades one node and rolls it back. The old binary must continue with the data that the new one wrote. */
@@ -194,7 +196,7 @@ class FormerReleaseTest {
         node.ok("stop");
         CommandResult refused = node.begin(former.launcher(), "run").await(UPGRADE_SECONDS);
         assertThat(refused.exitCode()).as(refused.all()).isNotZero();
-        assertThat(refused.all()).contains("install version 0.3");
+        assertThat(refused.all()).contains("install version " + Release.THIS);
         node.ok("start");
     }
 

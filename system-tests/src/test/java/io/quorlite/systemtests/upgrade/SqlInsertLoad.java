@@ -49,12 +49,17 @@ final class SqlInsertLoad implements AutoCloseable {
 
     /** Connects to one of {@code nodes}, with the client certificate of the first. */
     static Connection connect(List<AgentNode> nodes) throws SQLException {
-        AgentNode first = nodes.get(0);
-        String hosts = nodes.stream().map(node -> node.address() + ":2379").collect(Collectors.joining(","));
-        Connection connection = DriverManager.getConnection("jdbc:quorlite://" + hosts + "/app?create=false&cacert="
-                + first.pki("ca.crt") + "&cert=" + first.pki("client.crt") + "&key=" + first.pki("client.key"));
+        Connection connection = DriverManager.getConnection(url(nodes));
         connection.setNetworkTimeout(Runnable::run, CALL_MILLIS_MAX);
         return connection;
+    }
+
+    /** Returns the JDBC URL of the database {@code app} on {@code nodes}, with the client certificate of the first. */
+    static String url(List<AgentNode> nodes) {
+        AgentNode first = nodes.get(0);
+        String hosts = nodes.stream().map(node -> node.address() + ":2379").collect(Collectors.joining(","));
+        return "jdbc:quorlite://" + hosts + "/app?create=false&cacert=" + first.pki("ca.crt") + "&cert="
+                + first.pki("client.crt") + "&key=" + first.pki("client.key");
     }
 
     private void run() {

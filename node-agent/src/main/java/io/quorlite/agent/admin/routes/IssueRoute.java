@@ -11,7 +11,6 @@ import io.quorlite.agent.pki.ExternalIssuer;
 import io.quorlite.agent.pki.LeafIdentity;
 import io.quorlite.agent.pki.Pem;
 import io.quorlite.agent.pki.PkiDirectory;
-import io.quorlite.members.Release;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
@@ -86,7 +85,7 @@ public final class IssueRoute {
                 request.caller().name().isEmpty()
                         ? "a local user"
                         : request.caller().name());
-        return new IssueReply(Pem.of(issued.chain()), Pem.of(issued.trustedCas()), warnings(holder, issued));
+        return new IssueReply(Pem.of(issued.chain()), Pem.of(issued.trustedCas()), warnings(issued));
     }
 
     private LeafIdentity holder(IssueRequest body) {
@@ -144,7 +143,7 @@ public final class IssueRoute {
         return new AgentException(ExitCode.USAGE, "BAD_REQUEST", "Cannot issue the certificate: " + problem + ".", "");
     }
 
-    private List<String> warnings(LeafIdentity holder, ExternalIssuer.Result issued) {
+    private static List<String> warnings(ExternalIssuer.Result issued) {
         List<String> warnings = new ArrayList<>();
         if (issued.capped()) {
             warnings.add("the certificate expires earlier than requested, together with the cluster's CA");
@@ -153,26 +152,6 @@ public final class IssueRoute {
             warnings.add("the certificate is from the old CA, because not all nodes trust the new one yet; renew it"
                     + " before the CA rotation ends. See: node-agent certs status");
         }
-        List<String> older = node.members().all().stream()
-                .filter(member -> node.records()
-                        .get(NodeRecord.recordName(member.id()))
-                        .map(NodeRecord::decode)
-                        .filter(known -> !acceptsMetricsOnly(known.version()))
-                        .isPresent())
-                .map(member -> member.name())
-                .toList();
-        if (holder.role() == CertificateRole.METRICS && !older.isEmpty()) {
-            warnings.add("these nodes reject metrics-only certificates until they are upgraded: "
-                    + String.join(", ", older));
-        }
         return warnings;
-    }
-
-    /** Returns whether a node of this binary version knows metrics-only certificates; true if the version is unknown. */
-    public static boolean acceptsMetricsOnly(@Nullable String version) {
-        return version == null
-                || Release.of(version)
-                        .map(release -> release.compareTo(new Release(0, 3)) >= 0)
-                        .orElse(true);
     }
 }

@@ -3,7 +3,6 @@ package io.quorlite.agent.cli.cluster;
 import io.quorlite.agent.admin.api.ClusterStatus;
 import io.quorlite.agent.admin.api.MemberStatus;
 import io.quorlite.agent.admin.client.AdminClient;
-import io.quorlite.agent.admin.routes.IssueRoute;
 import io.quorlite.agent.cli.cluster.CertificateIssuance.Outcome;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
@@ -22,6 +21,7 @@ import io.quorlite.agent.pki.CertificateRole;
 import io.quorlite.agent.pki.EtcdCaller;
 import io.quorlite.agent.pki.ExternalDirectory;
 import io.quorlite.agent.pki.Pem;
+import io.quorlite.members.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +56,9 @@ public final class MonitoringCommand extends GroupCommand {
         private static final String SCRAPE = "prometheus.yml";
         private static final String RULES = "quorlite-rules.yml";
         private static final String DASHBOARD = "quorlite-dashboard.json";
+
+        /** The first release whose nodes accept metrics-only certificates. */
+        private static final Release METRICS_ONLY_CERTIFICATES = new Release(0, 3);
 
         @Option(
                 names = "--dir",
@@ -127,7 +130,9 @@ public final class MonitoringCommand extends GroupCommand {
         /** Returns the names of the nodes that would reject a metrics-only certificate. */
         private static List<String> older(ClusterStatus status) {
             return status.members().stream()
-                    .filter(member -> !IssueRoute.acceptsMetricsOnly(member.version()))
+                    .filter(member -> Release.of(String.valueOf(member.version()))
+                            .filter(release -> release.compareTo(METRICS_ONLY_CERTIFICATES) < 0)
+                            .isPresent())
                     .map(MemberStatus::name)
                     .toList();
         }
