@@ -392,9 +392,9 @@
       </properties>
     </profile>
 
-    <!-- -Pkubernetes: only the tests with real API servers, in system-tests -->
+    <!-- -Pacceptance: only the classes named *IT in system-tests; .ci/acceptance uses it -->
     <profile>
-      <id>kubernetes</id>
+      <id>acceptance</id>
       <properties><skipTests>true</skipTests></properties>
     </profile>
 

@@ -73,7 +73,7 @@
   </build>
 
   <profiles>
-    <!-- -Pfull: real API servers, too, where this machine has them -->
+    <!-- -Pfull: also five acceptance tests with real API servers. They are listed by name, so that a new acceptance test does not lengthen the gate. -->
     <profile>
       <id>full</id>
       <properties><warm-up.skip>${skipTests}</warm-up.skip></properties>
@@ -84,7 +84,11 @@
             <configuration>
               <includes>
                 <include>**/*Test.java</include>
-                <include>**/kubernetes/*Node*IT.java</include>
+                <include>**/KubeadmNodesIT.java</include>
+                <include>**/LostNodesIT.java</include>
+                <include>**/OneNodeIT.java</include>
+                <include>**/ThreeNodeTakeoverIT.java</include>
+                <include>**/ThreeNodesIT.java</include>
               </includes>
             </configuration>
           </plugin>
@@ -106,9 +110,9 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Pkubernetes: only the tests with real API servers; docs/kubernetes.md lists the requirements -->
+    <!-- -Pacceptance: only the slow tests with real counterparts, one at a time; .ci/acceptance installs the counterparts -->
     <profile>
-      <id>kubernetes</id>
+      <id>acceptance</id>
       <properties>
         <test.forks>1</test.forks>
         <warm-up.skip>${skipTests}</warm-up.skip>
@@ -118,8 +122,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <includes><include>**/kubernetes/*IT.java</include></includes>
-              <excludes><exclude>**/EtcdControlIT.java</exclude></excludes>
+              <includes><include>**/*IT.java</include></includes>
             </configuration>
           </plugin>
         </plugins>

@@ -1,4 +1,4 @@
-# Runs .ci/run for every push and pull request, and .ci/hunt once a week.
+# Runs .ci/run for every push and pull request, and .ci/hunt and .ci/acceptance once a week.
 name: CI
 
 on:
@@ -12,7 +12,11 @@ permissions:
 
 jobs:
   test:
-    name: ${{ github.event_name == 'schedule' && 'hunt' || 'gate' }}
+    name: ${{ matrix.job }}
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ${{ fromJSON(github.event_name == 'schedule' && '["hunt", "acceptance"]' || '["gate"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The scripts in .ci install their tools with apt-get, so they need Debian and root.
@@ -41,7 +45,7 @@ jobs:
 
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the upgrade tests build the previous release from the history
+          fetch-depth: 0 # the upgrade tests build earlier releases from the history
           persist-credentials: false
 
       - name: Install JDK 25
@@ -63,18 +67,22 @@ jobs:
 
       # The runner overrides HOME, but Maven keeps its repository in the account's home, and scripts expect both to agree.
       - name: Run the gate
-        if: github.event_name != 'schedule'
+        if: matrix.job == 'gate'
         run: HOME=/root .ci/run
 
       - name: Search for rare failures
-        if: github.event_name == 'schedule'
+        if: matrix.job == 'hunt'
         run: HOME=/root .ci/hunt 60
+
+      - name: Run the acceptance tests
+        if: matrix.job == 'acceptance'
+        run: HOME=/root .ci/acceptance
 
       - name: Upload the failure logs
         if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:
-          name: failure-logs-${{ github.run_attempt }}
+          name: failure-logs-${{ matrix.job }}-${{ github.run_attempt }}
           retention-days: 14
           path: |
             */target/test-failures/
@@ -82,5 +90,7 @@ jobs:
             jepsen-style-tests/target/faults/**/*.html
             jepsen-style-tests/target/faults/**/*.json*
             jepsen-style-tests/target/faults/**/logs/
+            system-tests/target/evidence/
             target/*/build.log
+            target/former/*/build.log
             target/hunt/*/*.log

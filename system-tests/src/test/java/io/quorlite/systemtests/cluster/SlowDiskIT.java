@@ -16,8 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kills the leader of three nodes whose fsyncs take longer than the election timeout. It takes minutes, so it runs only
- * with {@code -Dtest=SlowDiskIT}.
+ * Kills the leader of three nodes whose fsyncs take longer than the election timeout.
  */
 @RealTime
 @SafetyVerdict

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the scenarios on a real etcd as a control: a failure here is not caused by Quorlite. Runs only with
- * {@code -Dtest=EtcdControlIT}.
+ * Runs the scenarios on a real etcd as a control: a failure here is not caused by Quorlite.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RealTime

@@ -1,0 +1,206 @@
+package io.quorlite.systemtests.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorlite.faults.RunningCommand;
+import io.quorlite.members.Release;
+import io.quorlite.systemtests.fixture.AgentCluster;
+import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.systemtests.fixture.Diagnostics;
+import io.quorlite.systemtests.fixture.FormerBuild;
+import io.quorlite.systemtests.fixture.SteadyWrites;
+import io.quorlite.testing.RealTime;
+import io.quorlite.testing.SafetyVerdict;
+import java.net.URLClassLoader;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The binaries of all earlier releases against this build: their clusters continue on this build after a full stop, and their commands and JDBC
+ * drivers work with its nodes. {@link FormerReleaseTest} covers the rolling upgrade from the previous release.
+ */
+@RealTime
+@SafetyVerdict
+class EarlierReleasesIT {
+    /** The first release with SQL databases, and the only one that replicates them by statements. */
+    private static final Release STATEMENT_REPLICATION = new Release(0, 2);
+
+    private static final int VERSION_SKEW = 10;
+    private static final int WRITES = 100;
+    private static final long COMMAND_SECONDS = 120;
+
+    static List<Release> releases() {
+        return FormerBuild.releases();
+    }
+
+    static List<Release> releasesWithSql() {
+        return releases().stream()
+                .filter(release -> release.compareTo(STATEMENT_REPLICATION) >= 0)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void killedClusterContinuesOnThisBuildWithEveryAcknowledgedKey(Release release) throws Exception {
+        FormerBuild former = FormerBuild.of(release);
+        try (AgentCluster cluster = AgentCluster.create()) {
+            List<AgentNode> all = cluster.nodes(1, 2, 3);
+            former.form(all);
+            Diagnostics.saveOnFailure(cluster, () -> {
+                SteadyWrites writes = SteadyWrites.begin("key", all);
+                try (writes) {
+                    writes.awaitMore(WRITES);
+                    killAllAndStartThisBuild(all);
+                    writes.awaitMore(WRITES);
+                    assertThat(clusterVersion(cluster)).isEqualTo(release.toString());
+                    cluster.node(1).ok("upgrade", "finalize", "--yes");
+                    assertThat(clusterVersion(cluster)).isEqualTo(Release.THIS.toString());
+                    writes.awaitMore(WRITES);
+                }
+                assertThat(writes.failed()).isEmpty();
+                for (AgentNode node : all) {
+                    node.awaitHas(writes.acknowledged());
+                }
+                cluster.awaitSameHash();
+                cluster.node(4).joinBy(cluster.node(2)); // the release's CA signs a certificate of this build
+                cluster.node(4).awaitHas(writes.acknowledged());
+                assertThat(former.ok(cluster.node(1), "members", "-o", "quiet")
+                                .out()
+                                .lines())
+                        .containsExactlyInAnyOrder("n1", "n2", "n3", "n4");
+            });
+        }
+    }
+
+    @Test
+    void killedClusterOfRelease02ConvertsItsDatabaseToPagesUnderLoad() throws Exception {
+        FormerBuild former = FormerBuild.of(STATEMENT_REPLICATION);
+        try (AgentCluster cluster = AgentCluster.create()) {
+            List<AgentNode> all = cluster.nodes(1, 2, 3);
+            AgentNode n1 = cluster.node(1);
+            former.form(all);
+            Diagnostics.saveOnFailure(cluster, () -> {
+                former.ok(n1, "sql", "--create", "app", "-c", SqlInsertLoad.CREATE_TABLE);
+                try (SqlInsertLoad inserts = new SqlInsertLoad(all)) {
+                    inserts.awaitProgress();
+                    killAllAndStartThisBuild(all);
+                    inserts.awaitProgress();
+                    assertThatThrownBy(() -> createTempTable(n1)).hasMessageContaining("upgrade finalize");
+                    assertThat(n1.ok("upgrade", "finalize", "--yes").out())
+                            .contains("replicates that whole database once");
+                    inserts.awaitProgress();
+                    createTempTable(n1);
+                    inserts.judge(all);
+                }
+                // The conversion replaces a node's rows with the leader's, so only this file would show a difference.
+                for (AgentNode node : all) {
+                    assertThat(node.directory().resolve("db/sql"))
+                            .isDirectoryContaining("glob:**.db")
+                            .isDirectoryNotContaining("glob:**.diverged");
+                }
+            });
+        }
+    }
+
+    @Test
+    void commandsRefuseToMixThisBuildWithRunningRelease02() throws Exception {
+        FormerBuild former = FormerBuild.of(STATEMENT_REPLICATION);
+        try (AgentCluster cluster = AgentCluster.create()) {
+            AgentNode older = cluster.node(1);
+            AgentNode joining = cluster.node(2);
+            former.form(List.of(older));
+            String certificates = cluster.folder().resolve("certificates").toString();
+
+            assertThat(older.exits(VERSION_SKEW, "upgrade", "run").err()).contains("upgrade to version 0.3 first");
+            joining.exits(VERSION_SKEW, joining.joining(older.token()));
+            assertThat(older.run("certs", "issue", "c", "--dir", certificates).err())
+                    .contains("older version");
+            assertThat(older.ok("monitoring", "export", "--dir", certificates).out())
+                    .contains("admin.key", "export again after upgrading " + older.name());
+
+            assertThat(older.runs(former.launcher())).isTrue();
+            assertThat(older.members()).containsExactly(older.name());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithSql")
+    void jdbcDriverOfReleaseWorksWithThisBuild(Release release) throws Exception {
+        FormerBuild former = FormerBuild.of(release);
+        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        try (AgentCluster cluster = AgentCluster.of(1);
+                URLClassLoader libraries = former.libraries()) {
+            AgentNode node = cluster.node(1);
+            node.ok("sql", "--create", "app", "-c", "CREATE TABLE item (name TEXT UNIQUE, image BLOB)");
+            Thread.currentThread().setContextClassLoader(libraries); // the driver finds its transport as a service
+            Driver driver = libraries
+                    .loadClass("io.quorlite.jdbc.QuorliteDriver")
+                    .asSubclass(Driver.class)
+                    .getConstructor()
+                    .newInstance();
+            try (Connection connection = driver.connect(SqlInsertLoad.url(List.of(node)), new Properties())) {
+                assertThat(connection.getClass().getClassLoader()).isSameAs(libraries);
+                commitsAndRollsBack(connection);
+            }
+        } finally {
+            Thread.currentThread().setContextClassLoader(original);
+        }
+    }
+
+    private static void commitsAndRollsBack(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO item VALUES (?, ?)")) {
+            insert.setString(1, "discarded");
+            insert.setBytes(2, new byte[] {0, -1});
+            insert.executeUpdate();
+            connection.rollback();
+            insert.setString(1, "Grüße");
+            insert.executeUpdate();
+            connection.commit();
+            assertThatThrownBy(insert::executeUpdate).isInstanceOf(SQLIntegrityConstraintViolationException.class);
+            connection.rollback();
+        }
+        try (ResultSet rows = connection.createStatement().executeQuery("SELECT name, image FROM item")) {
+            assertThat(rows.next()).isTrue();
+            assertThat(rows.getString(1)).isEqualTo("Grüße");
+            assertThat(rows.getBytes(2)).containsExactly(0, -1);
+            assertThat(rows.next()).isFalse();
+        }
+    }
+
+    private static void killAllAndStartThisBuild(List<AgentNode> nodes) throws Exception {
+        for (AgentNode node : nodes) {
+            node.kill();
+        }
+        List<RunningCommand> starts = new ArrayList<>();
+        for (AgentNode node : nodes) {
+            starts.add(node.begin("start"));
+        }
+        for (RunningCommand start : starts) {
+            start.await(COMMAND_SECONDS).expect(AgentNode.OK, "start");
+        }
+    }
+
+    private static String clusterVersion(AgentCluster cluster) throws Exception {
+        return cluster.node(1).status().get("clusterVersion").getAsString();
+    }
+
+    private static void createTempTable(AgentNode node) throws SQLException {
+        try (Connection connection = SqlInsertLoad.connect(List.of(node));
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TEMP TABLE scratch AS SELECT n FROM inserted");
+        }
+    }
+}
