@@ -19,11 +19,14 @@ import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,6 +58,7 @@ class FormerReleaseTest {
                 commandsWorkOnOlderNode(n1);
                 former.ok(n1, "sql", "--create", "app", "-c", "CREATE TABLE step (n INTEGER PRIMARY KEY)");
                 former.ok(n1, "sql", "app", "-c", SqlInsertLoad.CREATE_TABLE);
+                String firstBase = awaitBaseBackup(backup);
                 try (SqlInsertLoad inserts = new SqlInsertLoad(cluster.nodes(1, 2, 3))) {
                     try (RecordedLoad load = new RecordedLoad(cluster, cluster.nodes(1, 2, 3))) {
                         inserts.awaitProgress();
@@ -74,7 +78,7 @@ class FormerReleaseTest {
                     inserts.awaitProgress();
                     inserts.close();
                     cluster.awaitSameHash();
-                    restoreContinuousBackup(cluster, backup);
+                    restoreContinuousBackup(cluster, backup, firstBase);
                     inserts.judge(cluster.nodes()); // including the restored node
                 }
                 everyNodeHasTheSqlRows(cluster);
@@ -125,8 +129,27 @@ class FormerReleaseTest {
         assertThat(node.status().get("clusterVersion").getAsString()).isEqualTo(Release.THIS.toString());
     }
 
+    /** Waits until the continuous backup has a complete base backup, and returns the name of the oldest. */
+    private static String awaitBaseBackup(Path target) throws Exception {
+        Path bases = target.resolve("bases");
+        Waiting.until(
+                "a base backup",
+                Duration.ofSeconds(UPGRADE_SECONDS),
+                () -> Files.isDirectory(bases) && oldestBase(bases).isPresent());
+        return oldestBase(bases).orElseThrow();
+    }
+
+    private static Optional<String> oldestBase(Path bases) throws IOException {
+        try (Stream<Path> files = Files.list(bases)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.matches("\\d+-.*-r\\d+")) // not an unfinished upload
+                    .min(String::compareTo);
+        }
+    }
+
     /** Restores the continuous backup on a fresh host. The previous release began the backup, and this build continued it. */
-    private static void restoreContinuousBackup(AgentCluster cluster, Path target) throws Exception {
+    @SafetyVerdict
+    private static void restoreContinuousBackup(AgentCluster cluster, Path target, String firstBase) throws Exception {
         AgentNode source = cluster.node(1);
         long revision = EtcdClients.put(source.channel(), "last", "");
         Waiting.until(
@@ -140,6 +163,7 @@ class FormerReleaseTest {
         assertThat(source.ok("backup", "list", target.toString()).out().lines())
                 .as("ranges without a gap")
                 .hasSize(1);
+        assertThat(target.resolve("bases").resolve(firstBase)).exists();
 
         AgentNode fresh = cluster.node(6);
         assertThat(fresh.ok("restore", target.toString(), "--name", fresh.name(), "--advertise", fresh.address())
