@@ -2,6 +2,7 @@ package io.quorlite.internal.integrity.repair;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.kv.state.StoreState;
+import io.quorlite.internal.storage.sqlite.CorruptRowException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,8 +92,12 @@ public final class Scrub {
             }
         } catch (DatastoreException outOfService) {
             log.debug("skipping the background checksum scan: {}", outOfService.getMessage());
+        } catch (CorruptRowException e) {
+            next = Math.max(from, e.rowId())
+                    + 1; // a single-node cluster keeps running, and needs to know every such row
+            fatal.accept(e);
         } catch (RuntimeException | Error e) {
-            pauseTicksLeft.set(PAUSE_TICKS); // a single-node cluster keeps running despite the corruption
+            pauseTicksLeft.set(PAUSE_TICKS);
             fatal.accept(e);
         }
     }

@@ -2,6 +2,7 @@ package io.quorlite.internal.kvstore.table;
 
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
+import io.quorlite.internal.storage.sqlite.CorruptRowException;
 import io.quorlite.internal.storage.sqlite.MissingRowException;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.mvcc.Bytes;
@@ -95,8 +96,9 @@ public final class HistoryRow {
     }
 
     static CorruptDatabaseException failed(long packed) {
-        return new CorruptDatabaseException(
-                "history row " + Revision.mainOf(packed) + "." + Revision.subOf(packed) + " fails its checksum");
+        return new CorruptRowException(
+                "history row " + Revision.mainOf(packed) + "." + Revision.subOf(packed) + " fails its checksum",
+                packed);
     }
 
     public static MissingRowException missing(long packed) {

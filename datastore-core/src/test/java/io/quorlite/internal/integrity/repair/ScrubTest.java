@@ -2,9 +2,18 @@ package io.quorlite.internal.integrity.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStore;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,5 +40,31 @@ class ScrubTest {
             scrub.tick();
             assertThat(slices).hasValue(2);
         }
+    }
+
+    @Test
+    void singleNodeReportsEveryCorruptRow(@TempDir Path directory) throws Exception {
+        DatastoreConfig config = DatastoreConfig.inDirectory(directory);
+        try (Datastore store = Datastore.open(config)) {
+            for (int i = 0; i < 5; i++) {
+                LoopbackCluster.put(store, "key" + i, "value");
+            }
+        }
+        Path file = directory.resolve("db/quorlite.db");
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            statement.execute("UPDATE history SET value = x'00' WHERE CAST(key AS TEXT) IN ('key1', 'key3')");
+        }
+        List<String> found = new ArrayList<>();
+        long clusterId = QuorumLoss.inspect(directory).clusterId();
+
+        try (StoreState state = new StoreState(SqliteStore.FACTORY, file, clusterId, 1, failure -> {})) {
+            Scrub scrub = new Scrub(state, Runnable::run, failure -> found.add(failure.getMessage()));
+            for (int i = 0; i < 10; i++) {
+                scrub.tick();
+            }
+        }
+
+        assertThat(found).containsExactly("history row 3.0 fails its checksum", "history row 5.0 fails its checksum");
     }
 }
