@@ -126,8 +126,11 @@ public final class BackupCalls {
             Files.deleteIfExists(copy);
             return format.write(copy);
         } finally {
-            Files.deleteIfExists(copy);
-            inProgress.unlock();
+            try {
+                Files.deleteIfExists(copy);
+            } finally {
+                inProgress.unlock();
+            }
         }
     }
 

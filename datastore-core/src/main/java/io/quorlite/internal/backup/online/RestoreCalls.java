@@ -116,8 +116,11 @@ public final class RestoreCalls {
             var unused = EtcdSnapshot.toBackup(file, converted);
             return restoreBackup(converted, options, sent);
         } finally {
-            Files.deleteIfExists(converted);
-            inProgress.unlock();
+            try {
+                Files.deleteIfExists(converted);
+            } finally {
+                inProgress.unlock();
+            }
         }
     }
 
