@@ -25,12 +25,15 @@ public final class BackupDownloads {
     private static final int CONCURRENT_DOWNLOADS_MAX = 2;
 
     /**
-     * The minimum download rate. A download is aborted after {@link #GRACE_SECONDS} plus the time that its file takes
-     * at this rate, because a slower client could hold the disk space for days.
+     * The rate from which a download's first deadline is computed: {@link #GRACE_SECONDS} plus the time that its file
+     * takes at this rate. A slower download continues while its channel's position advances.
      */
     static final long BYTES_PER_SECOND_MIN = 256 << 10;
 
     static final long GRACE_SECONDS = 600;
+
+    /** The progress that a slow download must make within every {@link #GRACE_SECONDS}. */
+    static final long PROGRESS_BYTES_MIN = 1 << 20;
 
     private static final Logger log = LoggerFactory.getLogger(BackupDownloads.class);
 
@@ -40,7 +43,30 @@ public final class BackupDownloads {
     private final List<Download> downloads = new ArrayList<>();
     private int beingCreated; // guarded by this
 
-    private record Download(FileChannel file, long endNanos) {}
+    private static final class Download {
+        final FileChannel file;
+        long endNanos;
+        long extendedAt; // the channel's position when the deadline was last extended
+
+        Download(FileChannel file, long endNanos) {
+            this.file = file;
+            this.endNanos = endNanos;
+        }
+
+        /** Returns whether the deadline has passed without progress since the last extension, or else extends it. */
+        boolean isStalled(long nowNanos) throws IOException {
+            if (nowNanos - endNanos <= 0) {
+                return false;
+            }
+            long position = file.position();
+            if (position - extendedAt < PROGRESS_BYTES_MIN) {
+                return true;
+            }
+            extendedAt = position;
+            endNanos = nowNanos + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
+            return false;
+        }
+    }
 
     /**
      * @param staging a directory on the member's disk, which is cleaned at startup
@@ -66,29 +92,33 @@ public final class BackupDownloads {
             download = new Download(
                     FileChannel.open(file, StandardOpenOption.READ),
                     nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(seconds));
-            return download.file();
+            return download.file;
         } finally {
             end(download);
             Files.deleteIfExists(file);
         }
     }
 
-    /** Closes the files of downloads that have exceeded their deadline. */
+    /** Closes the files of downloads that have stalled. Call it periodically, on one thread. */
     public void closeOverdue() {
-        for (Download late : overdue()) {
-            log.warn("aborting a backup download that is slower than {} bytes per second", BYTES_PER_SECOND_MIN);
+        for (Download download : open()) {
             try {
-                late.file().close();
+                if (download.isStalled(nanoClock.getAsLong())) {
+                    log.warn(
+                            "aborting a backup download that is slower than {} bytes in {} s",
+                            PROGRESS_BYTES_MIN,
+                            GRACE_SECONDS);
+                    download.file.close();
+                }
             } catch (IOException e) {
-                log.warn("cannot close the file of an aborted backup download", e);
+                log.debug("a backup download has just ended", e);
             }
         }
     }
 
-    private synchronized List<Download> overdue() {
+    private synchronized List<Download> open() {
         forgetClosed();
-        long now = nanoClock.getAsLong();
-        return downloads.stream().filter(file -> now - file.endNanos() > 0).toList();
+        return List.copyOf(downloads);
     }
 
     private synchronized void begin() {
@@ -110,6 +140,6 @@ public final class BackupDownloads {
     }
 
     private void forgetClosed() {
-        downloads.removeIf(download -> !download.file().isOpen());
+        downloads.removeIf(download -> !download.file.isOpen());
     }
 }

@@ -69,4 +69,21 @@ class BackupDownloadsTest {
     private static FileChannel open(BackupDownloads sent) throws IOException {
         return sent.open(file -> Files.write(file, new byte[BYTES]));
     }
+
+    @Test
+    void slowDownloadContinuesWhileItAdvances() throws Exception {
+        BackupDownloads sent = new BackupDownloads(staging, nanos::get);
+        try (FileChannel slow = open(sent)) {
+            for (int step = 1; step <= 2; step++) {
+                slow.position(step * BackupDownloads.PROGRESS_BYTES_MIN);
+                pass(BackupDownloads.GRACE_SECONDS + 11);
+                sent.closeOverdue();
+                assertThat(slow.isOpen()).isTrue();
+            }
+
+            pass(BackupDownloads.GRACE_SECONDS + 1);
+            sent.closeOverdue();
+            assertThat(slow.isOpen()).isFalse();
+        }
+    }
 }

@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedNioFile;
+import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedNioStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import org.slf4j.Logger;
@@ -30,7 +30,8 @@ final class FileReply {
             head.headers().set(HttpHeaderNames.CONTENT_LENGTH, file.size());
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             var unused = ctx.write(head);
-            ChunkedNioFile content = new ChunkedNioFile(file, 0, file.size(), CHUNK_BYTES);
+            // a stream advances the channel's position, from which the store can tell that the download is alive
+            ChunkedNioStream content = new ChunkedNioStream(file.position(0), CHUNK_BYTES);
             var unusedEnd = ctx.writeAndFlush(new HttpChunkedInput(content))
                     .addListener(done -> close(file))
                     .addListener(ChannelFutureListener.CLOSE);
