@@ -125,13 +125,8 @@ public final class JoinTokens {
         }
         Instant now = clock.instant();
         List<Change> changes = new ArrayList<>(expiredDeletions(now));
-        if (all().size() - changes.size() >= TOKENS_MAX) {
-            throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "TOO_MANY_TOKENS",
-                    "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
-                    "A token counts towards the limit until " + EXPIRED_RETENTION.toDays()
-                            + " days after it expires. To list the tokens: node-agent token list");
+        if (changes.isEmpty() && all().size() >= TOKENS_MAX) {
+            changes.add(oldestDeadDeletion(now));
         }
         for (int attempt = 0; attempt < 5; attempt++) { // IDs are short, so a collision is possible
             JoinToken token = generate(request, endpoints, now);
@@ -199,6 +194,26 @@ public final class JoinTokens {
                 .limit(SystemTxn.CHANGES_MAX / 2)
                 .map(token -> new Change(TokenRecord.RECORDS + token.id(), null))
                 .toList();
+    }
+
+    /**
+     * Returns the deletion of the oldest token that can admit no node, not even one that retries its join.
+     *
+     * @throws AgentException if there is no such token
+     */
+    private Change oldestDeadDeletion(Instant now) {
+        long retrySeconds = now.minus(Admissions.RETRY_WINDOW).getEpochSecond();
+        return all().stream()
+                .filter(token -> token.isRevoked()
+                        || (!token.isUsable(now) && token.uses().stream().allMatch(use -> use.at() < retrySeconds)))
+                .min(Comparator.comparingLong(TokenRecord::createdAt))
+                .map(token -> new Change(TokenRecord.RECORDS + token.id(), null))
+                .orElseThrow(
+                        () -> new AgentException(
+                                ExitCode.CONFLICT,
+                                "TOO_MANY_TOKENS",
+                                "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
+                                "Revoke a token that you no longer need: node-agent token list, then node-agent token revoke ID"));
     }
 
     /** Returns all stored tokens, newest first. */
