@@ -69,7 +69,7 @@ public final class ClusterVersion {
 
     /**
      * Catches up with the leader if necessary, and completes with whether the cluster version is at least
-     * {@code major.minor}. A new cluster has no version until all its initial members have reported their releases, so
+     * {@code major.minor}. A new cluster has no version until a quorum of its initial members has reported their releases, so
      * the future waits for those reports. If the wait takes too long, the future fails with a retryable
      * {@code TIMEOUT}.
      */
@@ -90,7 +90,7 @@ public final class ClusterVersion {
         return new ReplicationException(
                 ReplicationException.Kind.TIMEOUT,
                 "the new cluster has no version after " + INITIAL_VERSION_SECONDS_MAX
-                        + " s, because not all of its initial members have responded; start them all and retry");
+                        + " s, because no quorum of its initial members has reported a release; start them and retry");
     }
 
     /**

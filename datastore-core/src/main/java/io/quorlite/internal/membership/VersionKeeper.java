@@ -67,7 +67,7 @@ public final class VersionKeeper implements MemberBelongings {
         this.founding = founding;
         this.versionListener = versionListener;
         this.versionPoll = new VersionPoll(replication, records, version, random, nanoClock);
-        this.initialVersion = new InitialVersion(replication, records, version, versionPoll);
+        this.initialVersion = new InitialVersion(replication, records, version, nanoClock);
     }
 
     /**

@@ -94,17 +94,15 @@ class VersionKeeperTest {
     }
 
     @Test
-    void newClusterGetsCurrentVersionOnceAllMembersReportIt() {
-        founding.addAll(List.of(1L, 2L, 3L));
+    void newClusterGetsCurrentVersionOnceAQuorumReportsIt() {
+        founding.addAll(List.of(1L, 2L));
         ClusterVersion version = start(1);
         CompletableFuture<Boolean> reached = version.reaches(0, 2);
-        start(2);
         pass(Duration.ofSeconds(60));
-        assertThat(version.isAtLeast(0, 2)).as("with a member to come").isFalse();
-        assertThat(records.get(VersionPoll.RECORD)).as("asked in vain").isEmpty();
+        assertThat(version.isAtLeast(0, 2)).as("with one founder of three").isFalse();
 
-        start(3);
-        pass(Duration.ofSeconds(1));
+        start(2);
+        pass(Duration.ofSeconds(2));
 
         assertThat(version.isAtLeast(0, Release.THIS.minor())).isTrue();
         assertThat(version.isAtLeast(0, 1)).isTrue();
@@ -115,20 +113,16 @@ class VersionKeeperTest {
     }
 
     @Test
-    void newClusterWithRelease01MemberStaysAtFirstVersion() {
+    void founderThatRespondsButNeverReportsDoesNotBlockTheVersion() {
         founding.addAll(List.of(1L, 2L));
         ClusterVersion version = start(1);
         start(2);
         older(3);
-        pass(Duration.ofSeconds(15));
+
+        pass(Duration.ofSeconds(4));
+
         assertThat(founding).isEmpty();
-        assertThat(version.current()).isEqualTo(Release.FIRST);
-        assertThat(version.reaches(0, 2)).isCompletedWithValue(false);
-
-        start(3);
-        pass(Duration.ofSeconds(15));
-
-        assertThat(version.current()).as("before anybody asked for it").isEqualTo(Release.FIRST);
+        assertThat(version.current()).isEqualTo(Release.THIS);
     }
 
     @Test
